@@ -166,8 +166,8 @@ one-read-answered:
   what: Of all reads that a round of heartbeats has confirmed a leader answers the last one.
   known: https://github.com/tikv/tikv/issues/4071
   in: requests/ReadRounds.java
-  text: batch.waiters().forEach(
-  becomes: batch.waiters().stream().skip(batch.waiters().size() - 1).forEach(
+  text: .forEach(read -> responder.respond(
+  becomes: .stream().skip(batch.waiters().size() - 1).forEach(read -> responder.respond(
 
 read-numbers-used-again:
   what: A node that starts again numbers its reads as before, and takes a late answer for that to another read.

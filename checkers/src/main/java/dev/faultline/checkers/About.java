@@ -59,35 +59,35 @@ public record About(
     return new About(which, nodes, terms, entries, revisions, values, kind);
   }
 
-  public About withWhich(String other) {
-    return new About(other, nodes, terms, entries, revisions, values, formerly);
+  public About withWhich(String newWhich) {
+    return new About(newWhich, nodes, terms, entries, revisions, values, formerly);
   }
 
-  public About withNodes(String... others) {
-    return new About(which, List.of(others), terms, entries, revisions, values, formerly);
+  public About withNodes(String... newNodes) {
+    return new About(which, List.of(newNodes), terms, entries, revisions, values, formerly);
   }
 
-  public About withTerms(long... others) {
-    return new About(which, nodes, list(others), entries, revisions, values, formerly);
+  public About withTerms(long... newTerms) {
+    return new About(which, nodes, list(newTerms), entries, revisions, values, formerly);
   }
 
-  public About withEntries(long... others) {
-    return new About(which, nodes, terms, list(others), revisions, values, formerly);
+  public About withEntries(long... newEntries) {
+    return new About(which, nodes, terms, list(newEntries), revisions, values, formerly);
   }
 
-  public About withRevisions(long... others) {
-    return new About(which, nodes, terms, entries, list(others), values, formerly);
+  public About withRevisions(long... newRevisions) {
+    return new About(which, nodes, terms, entries, list(newRevisions), values, formerly);
   }
 
-  public About withValues(Map<String, Json> others) {
-    return new About(which, nodes, terms, entries, revisions, others, formerly);
+  public About withValues(Map<String, Json> newValues) {
+    return new About(which, nodes, terms, entries, revisions, newValues, formerly);
   }
 
   /** Returns a copy that also records {@code value} for {@code key}. */
   public About withValue(String key, Json value) {
-    Map<String, Json> more = new LinkedHashMap<>(values);
-    more.put(key, value);
-    return withValues(more);
+    Map<String, Json> copy = new LinkedHashMap<>(values);
+    copy.put(key, value);
+    return withValues(copy);
   }
 
   private static List<Long> list(long... numbers) {

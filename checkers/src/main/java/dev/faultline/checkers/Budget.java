@@ -13,7 +13,7 @@ public record Budget(Duration time, long memoryBytes) {
   /**
    * The cap on the time limit. Much longer durations would overflow when converted to nanoseconds.
    */
-  private static final Duration LONGEST = Duration.ofDays(365);
+  private static final Duration MAX_TIME = Duration.ofDays(365);
 
   /**
    * Creates a budget.
@@ -28,7 +28,7 @@ public record Budget(Duration time, long memoryBytes) {
     if (memoryBytes < 1) {
       throw new IllegalArgumentException("memoryBytes must be positive, not " + memoryBytes);
     }
-    time = time.compareTo(LONGEST) > 0 ? LONGEST : time;
+    time = time.compareTo(MAX_TIME) > 0 ? MAX_TIME : time;
   }
 
   /** Returns the default budget: one minute and half of the maximum heap size. */

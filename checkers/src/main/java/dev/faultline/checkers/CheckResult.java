@@ -58,14 +58,14 @@ public record CheckResult(
     if (verdict instanceof Verdict.Valid && !doubt.ofValid()) {
       return this;
     }
-    String without = verdict.word();
-    if (verdict instanceof Verdict.Unknown(String why)) {
-      if (!doubt.ofValid() || why.contains(doubt.what())) {
+    String originalVerdict = verdict.word();
+    if (verdict instanceof Verdict.Unknown(String unknownReason)) {
+      if (!doubt.ofValid() || unknownReason.contains(doubt.what())) {
         return this;
       }
-      without = why;
+      originalVerdict = unknownReason;
     }
-    String reason = doubt.what() + " (otherwise the result would be: " + without + ")";
+    String reason = doubt.what() + " (otherwise the result would be: " + originalVerdict + ")";
     return new CheckResult(
         checker, Verdict.unknown(reason), reason, List.of(), details, elapsedNanos, peakBytes);
   }

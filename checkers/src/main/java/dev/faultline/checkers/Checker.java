@@ -72,7 +72,7 @@ public interface Checker {
       String reason =
           "the history has no real-time order, only the order within each session; choose a model"
               + " that needs none, such as --consistency-model strong-session-serializable";
-      return new Judgement(List.of(), "", reason).by(name(), System.nanoTime());
+      return new CheckOutcome(List.of(), "", reason).toResult(name(), System.nanoTime());
     }
     CheckResult checked = checkOrders(history, budget);
     CheckResult result = needsReads() ? Observations.require(history, checked) : checked;
@@ -86,11 +86,11 @@ public interface Checker {
     if (other == null || byFile.verdict() instanceof Verdict.Unknown) {
       return byFile;
     }
-    Duration left = budget.time().minusNanos(byFile.elapsedNanos());
+    Duration remaining = budget.time().minusNanos(byFile.elapsedNanos());
     CheckResult byTime =
         check(
             new Recording(other.history(), null),
-            new Budget(left.isNegative() ? Duration.ZERO : left, budget.memoryBytes()));
+            new Budget(remaining.isNegative() ? Duration.ZERO : remaining, budget.memoryBytes()));
     if (byFile.verdict().equals(byTime.verdict())) {
       return byFile;
     }
@@ -100,8 +100,8 @@ public interface Checker {
                 other.where(),
                 byFile.verdict().word(),
                 byTime.verdict().word(),
-                EventOrder.FILE.word(),
-                EventOrder.TIME.word());
+                EventOrder.FILE.label(),
+                EventOrder.TIME.label());
     return new CheckResult(
         byFile.checker(),
         Verdict.unknown(reason),

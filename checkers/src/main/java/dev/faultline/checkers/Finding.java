@@ -107,9 +107,9 @@ public record Finding(
     this(severity, kind.word(), claim, key, About.NOTHING, events, lines);
   }
 
-  /** Returns a copy whose subject, {@code about}, is replaced by {@code more}. */
-  public Finding with(About more) {
-    return new Finding(severity, kind, claim, key, more, events, lines, impossibleEvent);
+  /** Returns a copy whose subject, {@code about}, is replaced by {@code subject}. */
+  public Finding with(About subject) {
+    return new Finding(severity, kind, claim, key, subject, events, lines, impossibleEvent);
   }
 
   /**
@@ -141,7 +141,7 @@ public record Finding(
   }
 
   /** Returns whether this finding is of the given kind. */
-  public boolean is(Kind one) {
-    return kind.equals(one.word());
+  public boolean is(Kind expected) {
+    return kind.equals(expected.word());
   }
 }

@@ -1,8 +1,8 @@
 package dev.faultline.checkers;
 
 import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventSyntax;
 import dev.faultline.checkers.history.EventType;
-import dev.faultline.checkers.history.EventWords;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.history.OperationError;
@@ -54,7 +54,7 @@ public final class Observations implements HistoryReader.EventVisitor {
   private static final int MAX_KEYS_NAMED = 3;
   private static final int MAX_MESSAGE_LENGTH = 160;
 
-  private static final Set<String> READ_WORDS =
+  private static final Set<String> READ_VERBS =
       Set.of("r rp read get poll contains scan select query expect".split(" "));
 
   /** The role of a function, inferred from its name. */
@@ -74,8 +74,8 @@ public final class Observations implements HistoryReader.EventVisitor {
     OTHER;
 
     static Role of(String f) {
-      String usual = Synonyms.usual(f);
-      return switch (usual) {
+      String canonical = Synonyms.canonical(f);
+      return switch (canonical) {
         case "watch", "poll-watches" -> WATCH;
         case "dequeue", "pop" -> DEQUEUE;
         case "drain" -> DRAIN;
@@ -83,8 +83,8 @@ public final class Observations implements HistoryReader.EventVisitor {
         case "enqueue", "push" -> ENQUEUE;
         case "add", "broadcast" -> ADD;
         default -> {
-          List<String> words = List.of(usual.toLowerCase(Locale.ROOT).split("[-_ ]"));
-          if (words.contains("and") || words.stream().noneMatch(READ_WORDS::contains)) {
+          List<String> words = List.of(canonical.toLowerCase(Locale.ROOT).split("[-_ ]"));
+          if (words.contains("and") || words.stream().noneMatch(READ_VERBS::contains)) {
             yield OTHER;
           }
           yield Synonyms.isFinal(f) ? FINAL_READ : READ;
@@ -113,7 +113,7 @@ public final class Observations implements HistoryReader.EventVisitor {
     }
 
     String describe() {
-      String attempts = Counted.of(count, "attempt");
+      String attempts = Plurals.of(count, "attempt");
       if (lastError == null) {
         return attempts;
       }
@@ -159,8 +159,8 @@ public final class Observations implements HistoryReader.EventVisitor {
   private boolean anyReadFailed;
   private boolean inFinalPhase;
   private boolean faultSinceRead;
-  private boolean updated;
-  private boolean added;
+  private boolean hasUpdates;
+  private boolean hasAdds;
   private int pending;
   private long lastNanos;
 
@@ -173,7 +173,7 @@ public final class Observations implements HistoryReader.EventVisitor {
     for (int i = 0; i < history.size(); i++) {
       EventType type = history.type(i);
       int invocation = type == EventType.INVOKE ? -1 : history.counterpart(i);
-      observations.see(
+      observations.accept(
           history.timeNanos(i),
           history.process(i),
           type,
@@ -188,13 +188,13 @@ public final class Observations implements HistoryReader.EventVisitor {
   /** Returns {@code result}, or UNKNOWN if it is VALID and the visited events lack the evidence. */
   public CheckResult require(CheckResult result) {
     return result.verdict() instanceof Verdict.Valid
-        ? missing().map(result::withoutEvidence).orElse(result)
+        ? missingEvidence().map(result::withoutEvidence).orElse(result)
         : result;
   }
 
   @Override
   public void event(int index, Event event, @Nullable String key) {
-    see(
+    accept(
         event.timeNanos(),
         event.process(),
         event.type(),
@@ -204,7 +204,7 @@ public final class Observations implements HistoryReader.EventVisitor {
         event.error());
   }
 
-  private void see(
+  private void accept(
       long nanos,
       int process,
       EventType type,
@@ -215,29 +215,29 @@ public final class Observations implements HistoryReader.EventVisitor {
     if (process == Event.NEMESIS) {
       if (Members.text(value, "phase").equals(FINAL_PHASE)) {
         inFinalPhase = true;
-        forgetFinalReads();
+        clearFinalReads();
       }
       faultSinceRead = true;
       return;
     }
     Role role = roles.computeIfAbsent(f, Role::of);
     String name = key == null ? "" : key;
-    accounts.see(type, f, name, value);
+    accounts.accept(type, f, name, value);
     if (type == EventType.INVOKE) {
-      invoked(process, role, name, value, nanos - lastNanos >= PAUSE_NANOS);
+      onInvocation(process, role, name, value, nanos - lastNanos >= PAUSE_NANOS);
       pending++;
     } else {
-      completed(process, role, type, value, error);
+      onCompletion(process, role, type, value, error);
       pending--;
     }
     if (role == Role.ENQUEUE || role == Role.DEQUEUE || role == Role.DRAIN) {
-      follow(
+      trackQueue(
           queues.computeIfAbsent(name, unused -> new Queue()), process, role, type, value, error);
     }
     lastNanos = nanos;
   }
 
-  private void invoked(int process, Role role, String key, Json value, boolean afterPause) {
+  private void onInvocation(int process, Role role, String key, Json value, boolean afterPause) {
     int readSteps = role == Role.OTHER ? readSteps(value) : 0;
     if (role == Role.WATCH) {
       watches.count++;
@@ -245,15 +245,15 @@ public final class Observations implements HistoryReader.EventVisitor {
       reads.count++;
     }
     if (role.updates() && (readSteps == 0 || readSteps < Members.elements(value).size())) {
-      updated = true;
-      added |= role == Role.ADD;
+      hasUpdates = true;
+      hasAdds |= role == Role.ADD;
       if (!inFinalPhase) {
-        forgetFinalReads();
+        clearFinalReads();
       }
       return;
     }
     if (faultSinceRead && !inFinalPhase && pending == 0) {
-      forgetFinalReads();
+      clearFinalReads();
     }
     faultSinceRead = false;
     boolean isFinal =
@@ -261,7 +261,7 @@ public final class Observations implements HistoryReader.EventVisitor {
             || !finalReads.isEmpty()
             || role == Role.FINAL_READ
             || role == Role.DRAIN
-            || (updated && pending == 0 && (added || afterPause));
+            || (hasUpdates && pending == 0 && (hasAdds || afterPause));
     if (isFinal && role != Role.WATCH) {
       List<Attempts> attempts = new ArrayList<>();
       for (String each : keysRead(key, value)) {
@@ -272,14 +272,14 @@ public final class Observations implements HistoryReader.EventVisitor {
     }
   }
 
-  private void forgetFinalReads() {
+  private void clearFinalReads() {
     if (!finalReads.isEmpty()) {
       finalReads.clear();
       pendingFinalReads.clear();
     }
   }
 
-  private void completed(
+  private void onCompletion(
       int process, Role role, EventType type, Json value, @Nullable OperationError error) {
     boolean success = type == EventType.OK && role != Role.SUBSCRIBE;
     if (role == Role.WATCH) {
@@ -306,14 +306,14 @@ public final class Observations implements HistoryReader.EventVisitor {
   }
 
   private static boolean isReadStep(List<Json> step) {
-    return !step.isEmpty() && step.getFirst() instanceof Json.Text(String word) && isReadWord(word);
+    return !step.isEmpty() && step.getFirst() instanceof Json.Text(String verb) && isReadVerb(verb);
   }
 
-  private static boolean isReadWord(String word) {
-    return switch (word) {
+  private static boolean isReadVerb(String verb) {
+    return switch (verb) {
       case "r", "range" -> true;
       case "w", "append" -> false;
-      default -> READ_WORDS.contains(EventWords.microOperation(word));
+      default -> READ_VERBS.contains(EventSyntax.microOperation(verb));
     };
   }
 
@@ -332,7 +332,7 @@ public final class Observations implements HistoryReader.EventVisitor {
     return keys.isEmpty() ? Set.of(key) : keys;
   }
 
-  private static void follow(
+  private static void trackQueue(
       Queue queue,
       int process,
       Role role,
@@ -377,7 +377,7 @@ public final class Observations implements HistoryReader.EventVisitor {
   }
 
   /** Returns what is missing for a VALID verdict, if anything. */
-  private Optional<String> missing() {
+  private Optional<String> missingEvidence() {
     if (reads.allFailed() && (reads.count > 1 || anyReadFailed || reads.lastError != null)) {
       return Optional.of(
           "no read succeeded, but only reads can reveal lost or wrong data (%s)"
@@ -403,14 +403,16 @@ public final class Observations implements HistoryReader.EventVisitor {
       all.complete(false, entry.getValue().lastError);
     }
     List<String> keys = failed.stream().map(Map.Entry::getKey).limit(MAX_KEYS_NAMED).toList();
-    int more = failed.size() - keys.size();
-    String which =
+    int omittedKeys = failed.size() - keys.size();
+    String keysPhrase =
         failed.size() == finalReads.size() || keys.contains("")
             ? ""
-            : " of " + String.join(", ", keys) + (more > 0 ? " and " + more + " more" : "");
+            : " of "
+                + String.join(", ", keys)
+                + (omittedKeys > 0 ? " and " + omittedKeys + " more" : "");
     return Optional.of(
         "no final read%s succeeded, but final reads are needed to reveal lost data (%s)"
-            .formatted(which, all.describe()));
+            .formatted(keysPhrase, all.describe()));
   }
 
   private Optional<String> undeliveredValues() {
@@ -422,7 +424,7 @@ public final class Observations implements HistoryReader.EventVisitor {
             "the last dequeue found %s empty, but %s never delivered, such as %s; end the test with a drain to show whether values were lost"
                 .formatted(
                     entry.getKey().isEmpty() ? "the queue" : entry.getKey(),
-                    Counted.of(
+                    Plurals.of(
                         queue.undelivered.size(),
                         "acknowledged value was",
                         "acknowledged values were"),

@@ -46,7 +46,7 @@ public record OutcomeCounts(long ok, long fail, long info) {
   public static OutcomeCounts of(History history, int from, int to) {
     OutcomeCounts sum = NONE;
     for (int i = from; i < to; i++) {
-      sum = history.process(i) < 0 ? sum : sum.plus(at(history, i));
+      sum = history.process(i) < 0 ? sum : sum.plus(ofEvent(history, i));
     }
     return sum;
   }
@@ -59,7 +59,7 @@ public record OutcomeCounts(long ok, long fail, long info) {
   public static OutcomeCounts ofWrites(History history, int from, int to) {
     OutcomeCounts sum = NONE;
     for (int i = from; i < to; i++) {
-      sum = isWrite(history, i) ? sum.plus(at(history, i)) : sum;
+      sum = isWrite(history, i) ? sum.plus(ofEvent(history, i)) : sum;
     }
     return sum;
   }
@@ -79,13 +79,13 @@ public record OutcomeCounts(long ok, long fail, long info) {
     Map<String, OutcomeCounts> byFunction = new LinkedHashMap<>();
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) >= 0) {
-        byFunction.merge(history.f(i), at(history, i), OutcomeCounts::plus);
+        byFunction.merge(history.f(i), ofEvent(history, i), OutcomeCounts::plus);
       }
     }
     return byFunction;
   }
 
-  private static OutcomeCounts at(History history, int event) {
+  private static OutcomeCounts ofEvent(History history, int event) {
     return switch (history.type(event)) {
       case OK -> OK;
       case FAIL -> FAIL;
@@ -103,7 +103,7 @@ public record OutcomeCounts(long ok, long fail, long info) {
   }
 
   /** Formats the counts for display: {@code ok 3,507 fail 1,137 unknown 41}. */
-  public String words() {
+  public String format() {
     return String.format(Locale.ROOT, "ok %,d  fail %,d  unknown %,d", ok, fail, info);
   }
 

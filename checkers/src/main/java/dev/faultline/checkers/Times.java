@@ -16,12 +16,12 @@ public final class Times {
    * Formats an instant, given in nanoseconds since the start of the run, as seconds with three
    * decimals.
    */
-  public static String moment(long nanos) {
+  public static String instant(long nanos) {
     return String.format(Locale.ROOT, "%.3f s", nanos / SECOND);
   }
 
   /** Formats a duration, given in nanoseconds, in a unit that suits its length. */
-  public static String span(long nanos) {
+  public static String duration(long nanos) {
     if (nanos < LARGEST_IN_SMALL_UNIT * MICRO) {
       return nanos + " ns";
     }

@@ -23,9 +23,9 @@ final class UnexpectedAccounts {
   private boolean hasOtherOperations;
   private boolean hasTransfers;
 
-  void see(EventType type, String f, String key, Json value) {
+  void accept(EventType type, String f, String key, Json value) {
     hasOtherOperations =
-        hasOtherOperations || !(f.equals("transfer") || Synonyms.usual(f).equals("read"));
+        hasOtherOperations || !(f.equals("transfer") || Synonyms.canonical(f).equals("read"));
     if (hasOtherOperations || !(value instanceof Json.Obj(Map<String, Json> members))) {
       return;
     }

@@ -136,7 +136,7 @@ class ObservationsTest {
     HistoryExport.write(
         readAndWritten().phase("final").invoke(1, "read", "null").info(1).history(), file);
     CheckResult inParts =
-        LargeHistory.survey(file, Set.of(), Budget.standard())
+        LargeHistory.scan(file, Set.of(), Budget.standard())
             .check(new LinearizabilityChecker(Models.named("register").orElseThrow()));
     assertThat(inParts.details().members()).containsKey(CheckResult.MISSING_EVIDENCE);
     assertThat(inParts.summary()).startsWith("no final read succeeded");

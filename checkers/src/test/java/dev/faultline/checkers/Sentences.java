@@ -47,7 +47,7 @@ public final class Sentences {
   /** Asserts that the file has {@code sentence} among those of {@code kind}. */
   public static synchronized void check(Finding.Kind kind, String sentence) {
     // Transactions and exits may have a more specific title than their kind.
-    if (kind instanceof Anomaly || kind == LogsChecker.Trouble.EXITED) {
+    if (kind instanceof Anomaly || kind == LogsChecker.LogAnomaly.EXITED) {
       assertThat(sentence).matches("(?s)[A-Z][a-z -]+( \\([\\w-]+\\))?: .+");
     } else {
       assertThat(sentence).startsWith(kind.title() + ": ");

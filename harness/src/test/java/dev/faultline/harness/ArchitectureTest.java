@@ -153,7 +153,7 @@ class ArchitectureTest {
   /** The classes that start processes which run as long as a node, a connection or a whole run. */
   private static final DescribedPredicate<JavaClass> LAUNCHERS =
       nameMatching(
-              ".*\\.(process\\.(NodeProcess|CommandFolder|FollowedCommand|ProcessTree)"
+              ".*\\.(process\\.(NodeProcess|LocalCommandRunner|BackgroundCommand|ProcessTree)"
                   + "|ssh\\.(SshCommand|SshHost|HostFiles)"
                   + "|cli\\.PatchedJvmCommand|run\\.PatchedJvmRun)")
           .forSubtype();

@@ -55,7 +55,7 @@ public final class CallInjector {
   }
 
   /** The calls of one connection since a fault was armed. */
-  private static final class Calls {
+  private static final class CallCounter {
     int count;
     boolean awaitsReply;
     long lastSentNanos;
@@ -103,10 +103,10 @@ public final class CallInjector {
     private final CallFault fault;
     private final Set<Link> links;
     private final Runnable onHit;
-    private final Map<Connection, Calls> calls = new LinkedHashMap<>();
+    private final Map<Connection, CallCounter> calls = new LinkedHashMap<>();
 
     /** The highest count of a closed connection that no new one has continued yet. */
-    private int carried;
+    private int inheritedCount;
 
     private @Nullable Connection victim;
     private @Nullable Hit hit;
@@ -126,12 +126,12 @@ public final class CallInjector {
 
     /** Ends the fault. A connection whose data it was dropping is reset, since it has a gap. */
     public void disarm() {
-      Connection broken;
+      Connection toReset;
       synchronized (CallInjector.this) {
-        broken = traps.remove(this) && fault.effect() == Effect.CRASH ? victim : null;
+        toReset = traps.remove(this) && fault.effect() == Effect.CRASH ? victim : null;
       }
-      if (broken != null) {
-        broken.reset.run();
+      if (toReset != null) {
+        toReset.reset.run();
       }
     }
 
@@ -141,37 +141,37 @@ public final class CallInjector {
 
     /** Counts the call, and returns whether the fault hits its request. */
     private boolean hitsRequest(Connection connection, ByteBuffer data, long nowNanos) {
-      Calls known = calls.get(connection);
-      if (known == null) {
-        known = new Calls();
-        known.count = carried;
-        carried = 0;
-        calls.put(connection, known);
+      CallCounter counter = calls.get(connection);
+      if (counter == null) {
+        counter = new CallCounter();
+        counter.count = inheritedCount;
+        inheritedCount = 0;
+        calls.put(connection, counter);
       }
-      if (!known.awaitsReply || nowNanos - known.lastSentNanos > MAX_GAP_NANOS) {
-        known.count++;
-        known.request = excerpt(data);
+      if (!counter.awaitsReply || nowNanos - counter.lastSentNanos > MAX_GAP_NANOS) {
+        counter.count++;
+        counter.request = excerpt(data);
       }
-      known.awaitsReply = true;
-      known.lastSentNanos = nowNanos;
-      return fault.effect() != Effect.LOSE_REPLY && hits(connection, known);
+      counter.awaitsReply = true;
+      counter.lastSentNanos = nowNanos;
+      return fault.effect() != Effect.LOSE_REPLY && hits(connection, counter);
     }
 
     private boolean hitsReply(Connection connection) {
-      Calls known = calls.get(connection);
-      if (known == null || !known.awaitsReply) {
+      CallCounter counter = calls.get(connection);
+      if (counter == null || !counter.awaitsReply) {
         return false;
       }
-      known.awaitsReply = false;
-      return fault.effect() == Effect.LOSE_REPLY && hits(connection, known);
+      counter.awaitsReply = false;
+      return fault.effect() == Effect.LOSE_REPLY && hits(connection, counter);
     }
 
-    private boolean hits(Connection connection, Calls known) {
-      if (known.count < fault.exchange()) {
+    private boolean hits(Connection connection, CallCounter counter) {
+      if (counter.count < fault.exchange()) {
         return false;
       }
       victim = connection;
-      hit = new Hit(connection.link, known.request);
+      hit = new Hit(connection.link, counter.request);
       onHit.run();
       return true;
     }
@@ -183,7 +183,7 @@ public final class CallInjector {
     private final Runnable reset;
 
     /** Whether data was dropped, after which none may follow. */
-    private volatile boolean isBroken;
+    private volatile boolean hasDroppedData;
 
     private Connection(Link link, Runnable reset) {
       this.link = link;
@@ -201,8 +201,8 @@ public final class CallInjector {
     }
 
     private Action intercept(Predicate<Trap> hits) {
-      if (isBroken || traps.isEmpty()) {
-        return isBroken ? Action.DROP : Action.FORWARD;
+      if (hasDroppedData || traps.isEmpty()) {
+        return hasDroppedData ? Action.DROP : Action.FORWARD;
       }
       CallFault fault;
       synchronized (CallInjector.this) {
@@ -216,7 +216,7 @@ public final class CallInjector {
       if (fault == null || fault.effect() == Effect.DELAY) {
         return fault == null ? Action.FORWARD : new Action(true, fault.delay().toNanos());
       }
-      isBroken = true;
+      hasDroppedData = true;
       if (fault.effect() != Effect.CRASH) { // A caller that is about to crash must not retry.
         reset.run();
       }
@@ -227,8 +227,8 @@ public final class CallInjector {
     public void closed() {
       synchronized (CallInjector.this) {
         for (Trap trap : traps) {
-          Calls known = trap.calls.remove(this);
-          trap.carried = Math.max(trap.carried, known == null ? 0 : known.count);
+          CallCounter counter = trap.calls.remove(this);
+          trap.inheritedCount = Math.max(trap.inheritedCount, counter == null ? 0 : counter.count);
         }
       }
     }
@@ -243,7 +243,8 @@ public final class CallInjector {
     String text =
         TEXT.matcher(new String(bytes, StandardCharsets.ISO_8859_1))
             .results()
-            .map(found -> found.group().substring(endsLength(data, found.start()) ? 1 : 0).strip())
+            .map(found ->
+                found.group().substring(endsLengthPrefix(data, found.start()) ? 1 : 0).strip())
             .collect(Collectors.joining(" "));
     if (text.length() * 5 < bytes.length * 2) {
       return "";
@@ -257,7 +258,7 @@ public final class CallInjector {
    * Returns whether the byte at {@code offset} is the last of a 32-bit length prefix, and so is
    * printable only by chance. Some protocols, such as PostgreSQL's, count the prefix itself.
    */
-  private static boolean endsLength(ByteBuffer data, int offset) {
+  private static boolean endsLengthPrefix(ByteBuffer data, int offset) {
     int start = offset + 1 - Integer.BYTES;
     if (start < 0) {
       return false;

@@ -40,14 +40,14 @@ public enum Capability {
   CALLS("intercept single calls between nodes"),
   FAILPOINTS("stop a simulated program at a call site");
 
-  private final String words;
+  private final String description;
 
-  Capability(String words) {
-    this.words = words;
+  Capability(String description) {
+    this.description = description;
   }
 
   /** Returns a description of this capability that completes the phrase "a cluster that can". */
-  public String words() {
-    return words;
+  public String description() {
+    return description;
   }
 }

@@ -5,23 +5,25 @@ import java.time.Duration;
 /**
  * A reading of a node's clocks, paired with a reference time.
  *
- * @param rightNanos the time of the reading on a correct monotonic clock
+ * @param referenceNanos the time of the reading on a correct monotonic clock
  * @param errorNanos the uncertainty of that time, in either direction
  * @param nodeNanos the value of the node's monotonic clock
- * @param wallAhead how far the node's wall clock was ahead of the correct time
+ * @param wallOffset how far the node's wall clock was ahead of the correct time
  */
-public record ClockReading(long rightNanos, long errorNanos, long nodeNanos, Duration wallAhead) {
+public record ClockReading(
+    long referenceNanos, long errorNanos, long nodeNanos, Duration wallOffset) {
 
   /**
    * Returns the rate of the node's monotonic clock since {@code earlier}; 1 is the correct rate.
    */
   public double rateSince(ClockReading earlier) {
-    return (double) (nodeNanos - earlier.nodeNanos) / Math.max(1, rightNanos - earlier.rightNanos);
+    return (double) (nodeNanos - earlier.nodeNanos)
+        / Math.max(1, referenceNanos - earlier.referenceNanos);
   }
 
   /** Returns the uncertainty of the rate measured since {@code earlier}. */
   public double rateErrorSince(ClockReading earlier) {
     return (double) (errorNanos + earlier.errorNanos)
-        / Math.max(1, rightNanos - earlier.rightNanos);
+        / Math.max(1, referenceNanos - earlier.referenceNanos);
   }
 }

@@ -17,7 +17,7 @@ import java.util.Comparator;
 public record ClockState(Duration ahead, Duration period, double rate) {
 
   /** Clocks without any fault. */
-  public static final ClockState RIGHT = new ClockState(Duration.ZERO, Duration.ZERO, 1);
+  public static final ClockState NORMAL = new ClockState(Duration.ZERO, Duration.ZERO, 1);
 
   private static final Comparator<ClockState> BY_OFFSET =
       Comparator.comparing((ClockState state) -> state.ahead.abs())
@@ -42,7 +42,7 @@ public record ClockState(Duration ahead, Duration period, double rate) {
   }
 
   /** Returns a state in which both clocks run at {@code rate} times their normal speed. */
-  public static ClockState going(double rate) {
+  public static ClockState runningAt(double rate) {
     return new ClockState(Duration.ZERO, Duration.ZERO, rate);
   }
 
@@ -57,14 +57,14 @@ public record ClockState(Duration ahead, Duration period, double rate) {
   }
 
   /**
-   * Returns the wall clock's offset when the time {@code passed} has elapsed since this state was
+   * Returns the wall clock's offset when the time {@code elapsed} has elapsed since this state was
    * applied.
    */
-  public Duration aheadAfter(Duration passed) {
+  public Duration offsetAfter(Duration elapsed) {
     if (period.isZero()) {
       return ahead;
     }
-    long halves = passed.toNanos() / Math.max(1, period.toNanos() / 2);
-    return halves % 2 == 0 ? ahead : Duration.ZERO;
+    long halfPeriods = elapsed.toNanos() / Math.max(1, period.toNanos() / 2);
+    return halfPeriods % 2 == 0 ? ahead : Duration.ZERO;
   }
 }

@@ -100,7 +100,7 @@ public interface Cluster {
    * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
    *     Capability#DISCONNECT}
    */
-  default CompletionStage<Void> unplug(String node) {
+  default CompletionStage<Void> disconnect(String node) {
     return cannot("unplug " + node);
   }
 
@@ -166,7 +166,7 @@ public interface Cluster {
    * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
    *     Capability#DISK}
    */
-  default CompletionStage<DiskState> tryDisk(String node) {
+  default CompletionStage<DiskState> probeDisk(String node) {
     return cannot("try the disk of " + node);
   }
 
@@ -176,7 +176,7 @@ public interface Cluster {
    * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
    *     Capability#DISCONNECT}
    */
-  default CompletionStage<Void> plugIn(String node) {
+  default CompletionStage<Void> reconnect(String node) {
     return cannot("plug in " + node);
   }
 
@@ -237,7 +237,7 @@ public interface Cluster {
    * Returns the injector of call faults; empty unless the cluster declares {@link
    * Capability#CALLS}.
    */
-  default Optional<CallInjector> calls() {
+  default Optional<CallInjector> callInjector() {
     return Optional.empty();
   }
 
@@ -256,8 +256,8 @@ public interface Cluster {
   /** Removes a failpoint, and lets the thread that it stalls continue. */
   default void disarm(String id) {}
 
-  private static <T> CompletionStage<T> cannot(String act) {
+  private static <T> CompletionStage<T> cannot(String action) {
     return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("this cluster cannot " + act));
+        new UnsupportedOperationException("this cluster cannot " + action));
   }
 }

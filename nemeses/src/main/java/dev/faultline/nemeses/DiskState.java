@@ -13,13 +13,13 @@ import java.time.Duration;
 public record DiskState(Duration syncDelay, boolean full, boolean failing, boolean forgetful) {
 
   /** The fsync delay that represents a stalled disk. The fault is healed before it elapses. */
-  public static final Duration STANDSTILL = Duration.ofHours(1);
+  public static final Duration STALL_DELAY = Duration.ofHours(1);
 
   /** A disk without any fault. */
-  public static final DiskState GOOD = new DiskState(Duration.ZERO, false, false, false);
+  public static final DiskState HEALTHY = new DiskState(Duration.ZERO, false, false, false);
 
   /** Returns whether any disk operations fail with an error. */
-  public boolean refuses() {
+  public boolean returnsErrors() {
     return full || failing;
   }
 

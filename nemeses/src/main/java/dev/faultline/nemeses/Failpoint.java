@@ -26,7 +26,7 @@ public record Failpoint(
     STALL;
 
     /** Returns its name, as users write it. */
-    public String word() {
+    public String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
@@ -40,23 +40,23 @@ public record Failpoint(
     AFTER;
 
     /** Returns its name, as users write it. */
-    public String word() {
+    public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
 
     /**
-     * Parses a {@link #word}.
+     * Parses a {@link #label}.
      *
      * @throws PlanException if there is no such timing
      */
-    public static Timing parse(String word) {
-      List<String> words = Arrays.stream(values()).map(Timing::word).toList();
-      if (!words.contains(word)) {
+    public static Timing parse(String label) {
+      List<String> labels = Arrays.stream(values()).map(Timing::label).toList();
+      if (!labels.contains(label)) {
         throw new PlanException(
-            "unknown timing '" + word + "'" + NearestName.hint(word, words),
+            "unknown timing '" + label + "'" + NearestName.hint(label, labels),
             "A failpoint acts before, during or after a call.");
       }
-      return values()[words.indexOf(word)];
+      return values()[labels.indexOf(label)];
     }
   }
 
@@ -72,9 +72,9 @@ public record Failpoint(
     if (!isPossible(action, timing, site.call())) {
       throw new PlanException(
           "a "
-              + site.call().word()
+              + site.call().label()
               + " that fails has no effect, so it cannot fail "
-              + timing.word()
+              + timing.label()
               + " the call",
           "Use 'error before'. Only an fsync can fail during or after the call.");
     }
@@ -107,6 +107,6 @@ public record Failpoint(
 
   /** Describes the place, such as {@code after call 2 of fsync:db:defrag}. */
   public String describeCall() {
-    return timing.word() + " " + (call == 1 ? "" : "call " + call + " of ") + site;
+    return timing.label() + " " + (call == 1 ? "" : "call " + call + " of ") + site;
   }
 }

@@ -56,7 +56,7 @@ public record LinkState(
   }
 
   /** A link of limited bandwidth. */
-  public static LinkState narrow(long bytesPerSecond) {
+  public static LinkState throttled(long bytesPerSecond) {
     return new LinkState(false, ZERO, ZERO, 0, ZERO, ZERO, bytesPerSecond, 0, ZERO);
   }
 
@@ -77,9 +77,9 @@ public record LinkState(
         longer(jitter, other.jitter),
         Math.max(stallProbability, other.stallProbability),
         longer(stall, other.stall),
-        Duration.ofNanos(smaller(resetEvery.toNanos(), other.resetEvery.toNanos())),
-        smaller(bytesPerSecond, other.bytesPerSecond),
-        (int) smaller(pieceBytes, other.pieceBytes),
+        Duration.ofNanos(minNonZero(resetEvery.toNanos(), other.resetEvery.toNanos())),
+        minNonZero(bytesPerSecond, other.bytesPerSecond),
+        (int) minNonZero(pieceBytes, other.pieceBytes),
         longer(pieceDelay, other.pieceDelay));
   }
 
@@ -88,7 +88,7 @@ public record LinkState(
   }
 
   /** The smaller number, where zero stands for "unlimited", or "never". */
-  private static long smaller(long a, long b) {
+  private static long minNonZero(long a, long b) {
     return a == 0 || b == 0 ? Math.max(a, b) : Math.min(a, b);
   }
 }

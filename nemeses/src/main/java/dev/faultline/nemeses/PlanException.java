@@ -19,7 +19,7 @@ public final class PlanException extends RuntimeException {
   }
 
   /** Returns the problem followed by the suggested fix. */
-  public String advice() {
+  public String messageWithRemedy() {
     String problem = String.valueOf(getMessage());
     return problem + (problem.endsWith("?") ? " " : ". ") + remedy;
   }

@@ -21,10 +21,10 @@ public enum SiteCall {
   /** Any write to a TCP connection. */
   SEND;
 
-  private final String word = name().toLowerCase(Locale.ROOT);
+  private final String label = name().toLowerCase(Locale.ROOT);
 
   /** Returns its name, as users write it. */
-  public String word() {
-    return word;
+  public String label() {
+    return label;
   }
 }

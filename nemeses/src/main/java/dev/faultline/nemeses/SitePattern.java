@@ -45,7 +45,7 @@ public record SitePattern(SiteCall call, String target, List<String> functions, 
           "'" + text + "' is not a call site",
           "Write CALL:FILE:FUNCTION, such as fsync:db:defrag, or copy a name from a run's sites.txt.");
     }
-    List<String> calls = Arrays.stream(SiteCall.values()).map(SiteCall::word).toList();
+    List<String> calls = Arrays.stream(SiteCall.values()).map(SiteCall::label).toList();
     String call = parts.group(1);
     if (!calls.contains(call)) {
       throw new PlanException(
@@ -56,7 +56,7 @@ public record SitePattern(SiteCall call, String target, List<String> functions, 
     String functions = parts.group(3) == null ? "" : parts.group(3).replaceAll("::|\\$", ".");
     return new SitePattern(
         Arrays.stream(SiteCall.values())
-            .filter(each -> each.word().equals(call))
+            .filter(each -> each.label().equals(call))
             .findFirst()
             .orElseThrow(),
         target == null || target.isEmpty() ? ANY : target,
@@ -95,7 +95,7 @@ public record SitePattern(SiteCall call, String target, List<String> functions, 
   /** Returns the text that {@link #parse} reads. */
   @Override
   public String toString() {
-    return call.word()
+    return call.label()
         + (target.equals(ANY) && functions.isEmpty() ? "" : ":" + target)
         + (functions.isEmpty() ? "" : ":" + String.join("/", functions))
         + (hash.isEmpty() ? "" : "@" + hash);

@@ -40,7 +40,7 @@ public enum ExitCode {
   }
 
   /** Returns the name shown on screens and pages, such as {@code LIMIT MISSED}. */
-  public String word() {
+  public String label() {
     return name().replace('_', ' ');
   }
 

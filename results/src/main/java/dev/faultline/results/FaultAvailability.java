@@ -27,7 +27,8 @@ public record FaultAvailability(
   /** Returns the statistics for each kind of fault, in order of first occurrence. */
   public static List<FaultAvailability> of(List<Availability> faults) {
     return faults.stream()
-        .collect(groupingBy(seen -> seen.window().fault(), LinkedHashMap::new, toList()))
+        .collect(
+            groupingBy(availability -> availability.window().fault(), LinkedHashMap::new, toList()))
         .entrySet()
         .stream()
         .map(kind -> of(kind.getKey(), kind.getValue()))
@@ -38,8 +39,8 @@ public record FaultAvailability(
     // Only effective faults count towards the recovery times.
     List<Long> nanos =
         faults.stream()
-            .filter(seen -> seen.window().effect() == FaultWindow.Effect.EFFECTIVE)
-            .flatMapToLong(seen -> seen.nanosToFirstOk().stream())
+            .filter(availability -> availability.window().effect() == FaultWindow.Effect.EFFECTIVE)
+            .flatMapToLong(availability -> availability.nanosToFirstOk().stream())
             .sorted()
             .boxed()
             .toList();
@@ -53,6 +54,7 @@ public record FaultAvailability(
   }
 
   private static int count(List<Availability> faults, FaultWindow.Effect effect) {
-    return (int) faults.stream().filter(seen -> seen.window().effect() == effect).count();
+    return (int)
+        faults.stream().filter(availability -> availability.window().effect() == effect).count();
   }
 }

@@ -18,7 +18,7 @@ public final class FaultCoverage {
   private FaultCoverage() {}
 
   /** Names them. Returns empty if there are none, or if the run had no faults at all. */
-  static Optional<String> gaps(List<String> nodes, History history) {
+  static Optional<String> describeGaps(List<String> nodes, History history) {
     List<FaultWindow> effective =
         FaultWindows.of(history).windows().stream()
             .filter(fault -> fault.effect() == FaultWindow.Effect.EFFECTIVE)

@@ -1,6 +1,6 @@
 package dev.faultline.results;
 
-import dev.faultline.checkers.Counted;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
@@ -15,7 +15,7 @@ public final class FaultDescription {
   private FaultDescription() {}
 
   /** Formats a count of faults of one kind: {@code 1 kill}, {@code 3 slow links}. */
-  static String counted(long number, String kind) {
+  static String formatCount(long number, String kind) {
     String noun =
         switch (kind) {
           case "slow" -> "slow link";
@@ -34,25 +34,25 @@ public final class FaultDescription {
           default -> kind.substring(kind.lastIndexOf('.') + 1);
         };
     return switch (kind) {
-      case "lost-reply" -> Counted.of(number, "lost reply", "lost replies");
-      case "call-crash" -> Counted.of(number, "crash between calls", "crashes between calls");
+      case "lost-reply" -> Plurals.of(number, "lost reply", "lost replies");
+      case "call-crash" -> Plurals.of(number, "crash between calls", "crashes between calls");
       default -> NumberText.count(number, noun);
     };
   }
 
   /** Describes a fault and its start time: {@code n1 paused from 54.2 s}. */
-  public static String since(FaultWindow fault) {
-    return what(fault) + " from " + NumberText.roundedSeconds(fault.startNanos());
+  public static String describeWithStart(FaultWindow fault) {
+    return describe(fault) + " from " + NumberText.roundedSeconds(fault.startNanos());
   }
 
   /** Describes a fault and its targets: {@code n1 paused}. */
-  public static String what(FaultWindow fault) {
+  public static String describe(FaultWindow fault) {
     if (fault.targets().isEmpty()) {
       return describeUnknown(fault);
     }
-    String nodes = ScreenText.listed(fault.targets());
+    String nodes = ScreenText.joinWithAnd(fault.targets());
     String description = fault.attributes().description();
-    String others = ScreenText.listed(fault.attributes().peers());
+    String others = ScreenText.joinWithAnd(fault.attributes().peers());
     String links = others.isEmpty() ? nodes : nodes + " with " + others;
     if (isCallFault(fault)) {
       return fault.effect() == FaultWindow.Effect.EFFECTIVE
@@ -86,8 +86,8 @@ public final class FaultDescription {
   }
 
   /** Describes the end of a fault: {@code n1 restarted}, {@code n1 resumed}. */
-  public static String end(FaultWindow fault) {
-    String nodes = ScreenText.listed(fault.targets());
+  public static String describeEnd(FaultWindow fault) {
+    String nodes = ScreenText.joinWithAnd(fault.targets());
     if (fault.keepsTargetsDown()) {
       return nodes + " restarted";
     }
@@ -95,8 +95,8 @@ public final class FaultDescription {
       case "pause" -> nodes + " resumed";
       case "disconnect" -> nodes + " reconnected";
       case "member" -> nodes + " added to the cluster again";
-      case "partition" -> "partition healed (" + what(fault) + ")";
-      default -> "fault ended (" + what(fault) + ")";
+      case "partition" -> "partition healed (" + describe(fault) + ")";
+      default -> "fault ended (" + describe(fault) + ")";
     };
   }
 
@@ -150,7 +150,7 @@ public final class FaultDescription {
    * or name.
    */
   private static String describeUnknown(FaultWindow fault) {
-    String words = fault.fault() + " " + String.join(", ", fault.targets());
-    return fault.detail().isEmpty() ? words.strip() : fault.detail();
+    String fallback = fault.fault() + " " + String.join(", ", fault.targets());
+    return fault.detail().isEmpty() ? fallback.strip() : fault.detail();
   }
 }

@@ -29,7 +29,7 @@ import java.util.StringJoiner;
 final class FinalScreen {
 
   private static final int MAX_LISTED = 3;
-  private static final int MAX_FURTHER_LINES = 4;
+  private static final int MAX_DETAIL_LINES = 4;
 
   private static final String LINEARIZABLE = "linearizable";
 
@@ -50,51 +50,51 @@ final class FinalScreen {
   String render() {
     switch (run.verdict()) {
       case "VALID" -> {}
-      case "INVALID" -> violations();
-      default -> unknown();
+      case "INVALID" -> addViolations();
+      default -> addUnknownDetails();
     }
-    warnings();
-    statistics();
+    addWarnings();
+    addStatistics();
     if (run.verdict().equals("VALID")) {
-      FaultCoverage.gaps(run.nodes(), finished.history())
+      FaultCoverage.describeGaps(run.nodes(), finished.history())
           .ifPresent(gaps -> screen.text("not hit", ScreenText.withoutLongLists(gaps)));
     }
-    restarts();
-    overload();
+    addUpgradesAndCorruption();
+    addOverloadWarning();
     if (!run.describeSystem().equals(run.system())) {
       screen.text("system", run.describeSystem());
     }
     if (run.deviation() != null) {
       screen.text("deviation", run.deviation() + " (a bug injected on purpose)");
     }
-    data();
+    addNodeData();
     run.again().forEach(command -> screen.verbatim("reproduce", command));
     screen.verbatim("recheck", run.recheck());
     RunDirectory directory = new RunDirectory(finished.directory());
-    if (CyclePictures.isAnyIn(results)) {
-      screen.verbatim("diagrams", ShellCommand.portable(directory.cycles()));
+    if (CycleDiagrams.hasDiagrams(results)) {
+      screen.verbatim("diagrams", ShellCommand.portablePath(directory.cycles()));
     }
     // Stored screens are written before the report. On a terminal, it is missing only if it could
     // not be written.
     return style.equals(ScreenStyle.STORED) || Files.exists(directory.reportHtml())
-        ? screen.endWith("report", ShellCommand.portable(directory.reportHtml()))
-        : screen.endWith("directory", ShellCommand.portable(directory.path()));
+        ? screen.endWith("report", ShellCommand.portablePath(directory.reportHtml()))
+        : screen.endWith("directory", ShellCommand.portablePath(directory.path()));
   }
 
   /**
    * Returns the sentence that explains the verdict, without the verdict word. It may contain the
-   * non-breaking spaces of {@link ScreenText#unbroken}.
+   * non-breaking spaces of {@link ScreenText#nonBreaking}.
    */
   String headline() {
     return ScreenText.withoutLongLists(
         switch (run.verdict()) {
-          case "VALID" -> whatWasChecked() + ", under " + effectiveFaults();
+          case "VALID" -> describeChecks() + ", under " + effectiveFaults();
           case "INVALID" -> firstViolation();
-          default -> whyUnknown();
+          default -> unknownReason();
         });
   }
 
-  private String whatWasChecked() {
+  private String describeChecks() {
     if (results.stream().anyMatch(result -> result.checker().equals(LINEARIZABLE))) {
       return "the history of %s on %s is linearizable"
           .formatted(
@@ -108,7 +108,8 @@ final class FinalScreen {
     StringJoiner faults = new StringJoiner(", ").setEmptyValue("no faults");
     for (FaultAvailability fault : run.availability()) {
       if (fault.effective() > 0) {
-        faults.add(ScreenText.unbroken(FaultDescription.counted(fault.effective(), fault.fault())));
+        faults.add(
+            ScreenText.nonBreaking(FaultDescription.formatCount(fault.effective(), fault.fault())));
       }
     }
     return faults.toString();
@@ -123,27 +124,27 @@ final class FinalScreen {
         .orElseGet(() -> Objects.requireNonNullElse(run.reason(), "the run failed"));
   }
 
-  private String whyUnknown() {
-    String given = run.reason();
+  private String unknownReason() {
+    String storedReason = run.reason();
     String reason =
-        given != null
-            ? given
+        storedReason != null
+            ? storedReason
             : results.stream()
                 .filter(result -> result.verdict() instanceof Verdict.Unknown)
                 .map(FinalScreen::reason)
                 .findFirst()
                 .orElse("no reason was given");
-    return run.harness().overloaded() && !FullDisk.isIn(reason)
-        ? reason + "; the machine was overloaded (" + signOfOverload() + ")"
+    return run.harness().overloaded() && !FullDisk.isIndicatedBy(reason)
+        ? reason + "; the machine was overloaded (" + describeOverload() + ")"
         : reason;
   }
 
-  private String signOfOverload() {
+  private String describeOverload() {
     if (!run.harness().starved()) {
       return run.harness().tasksPerProcessor() + " runnable tasks per CPU";
     }
     return "scheduling lag of up to "
-        + ScreenText.unbroken(NumberText.duration(run.harness().loopLatenessMaxNanos()));
+        + ScreenText.nonBreaking(NumberText.duration(run.harness().loopLatenessMaxNanos()));
   }
 
   /** Returns why {@code result} is UNKNOWN, with the name of its checker. */
@@ -153,23 +154,23 @@ final class FinalScreen {
         : "";
   }
 
-  private void violations() {
+  private void addViolations() {
     List<CheckResult> invalid =
         results.stream().filter(result -> result.verdict() instanceof Verdict.Invalid).toList();
     if (invalid.isEmpty()) {
       return;
     }
     List<Finding> violations = invalid.getFirst().violations();
-    violations.stream().findFirst().ifPresent(this::evidence);
+    violations.stream().findFirst().ifPresent(this::addEvidence);
     List<String> others = new ArrayList<>();
     violations.stream().skip(1).forEach(finding -> others.add(finding.claim()));
     invalid.stream().skip(1).forEach(result -> others.add(result.summary()));
-    list("also", others);
+    addList("also", others);
   }
 
-  private void evidence(Finding finding) {
+  private void addEvidence(Finding finding) {
     FindingEvidence evidence = new FindingEvidence(finished.history());
-    int shown = evidence.operations(finding);
+    int shown = evidence.operationCount(finding);
     if (shown > 0) {
       screen.text(
           "evidence",
@@ -179,8 +180,8 @@ final class FinalScreen {
               + ":");
     }
     screen.lines(evidence.lines(finding, "in results.json", style.width()));
-    further(finding, shown == 0).forEach(line -> screen.lines(style.wrap("  ", line)));
-    WallReading clock = run.clock();
+    detailLines(finding, shown == 0).forEach(line -> screen.lines(style.wrap("  ", line)));
+    WallClockAnchor clock = run.clock();
     OptionalLong begin = evidence.beginNanos(finding);
     if (clock != null && begin.isPresent() && finished.hasNodeLogs()) {
       screen.text(
@@ -192,17 +193,17 @@ final class FinalScreen {
   }
 
   /** Returns the last lines of a log, which explain a crash, or the first of other evidence. */
-  private static List<String> further(Finding finding, boolean isLog) {
+  private static List<String> detailLines(Finding finding, boolean isLog) {
     List<String> lines = finding.lines();
     boolean areOperations = finding.is(CommandsChecker.Failure.BROKEN_HISTORY);
     int count =
-        Math.min(areOperations ? FindingEvidence.MAX_OPERATIONS : MAX_FURTHER_LINES, lines.size());
+        Math.min(areOperations ? FindingEvidence.MAX_OPERATIONS : MAX_DETAIL_LINES, lines.size());
     return isLog ? lines.subList(lines.size() - count, lines.size()) : lines.subList(0, count);
   }
 
-  private void unknown() {
+  private void addUnknownDetails() {
     String headline = headline();
-    list(
+    addList(
         "also",
         results.stream()
             .filter(result ->
@@ -213,8 +214,8 @@ final class FinalScreen {
     screen.text("next", "The run is inconclusive. " + String.join(" ", finished.advice()));
   }
 
-  private void warnings() {
-    list(
+  private void addWarnings() {
+    addList(
         "warning",
         results.stream()
             .flatMap(result -> result.findings().stream())
@@ -223,24 +224,24 @@ final class FinalScreen {
             .toList());
   }
 
-  private void list(String label, List<String> entries) {
-    list(label, entries, "results.json");
+  private void addList(String label, List<String> entries) {
+    addList(label, entries, "results.json");
   }
 
-  private void list(String label, List<String> entries, String file) {
+  private void addList(String label, List<String> entries, String file) {
     entries.stream().limit(MAX_LISTED).forEach(entry -> screen.text(label, entry));
     if (entries.size() > MAX_LISTED) {
-      String left = NumberText.count(entries.size() - MAX_LISTED);
-      screen.text(label, "… and " + left + " more, in " + file);
+      String omitted = NumberText.count(entries.size() - MAX_LISTED);
+      screen.text(label, "… and " + omitted + " more, in " + file);
     }
   }
 
-  private void statistics() {
+  private void addStatistics() {
     Integer changes = run.leaderChanges();
     screen.lines(
         style.fold(
             ResultScreen.label("operations")
-                + run.operations().words()
+                + run.operations().format()
                 + (changes == null ? "" : "; " + NumberText.count(changes, "leader change"))));
     RequestRate.of(finished.history())
         .filter(RequestRate::isShort)
@@ -259,7 +260,7 @@ final class FinalScreen {
     StringJoiner firstSuccess = new StringJoiner("; ", "first success ", "").setEmptyValue("");
     run.availability().stream()
         .filter(fault -> fault.effective() > 0)
-        .forEach(fault -> firstSuccess.add(ScreenText.unbroken(firstSuccess(fault))));
+        .forEach(fault -> firstSuccess.add(ScreenText.nonBreaking(firstSuccess(fault))));
     screen.text("", firstSuccess.toString());
   }
 
@@ -276,7 +277,7 @@ final class FinalScreen {
   }
 
   /** Shows the upgrade, the damaged files, and the nodes that refused to run. */
-  private void restarts() {
+  private void addUpgradesAndCorruption() {
     History history = finished.history();
     FaultWindows nemesis = FaultWindows.of(history);
     long endNanos = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
@@ -284,37 +285,37 @@ final class FinalScreen {
     List<String> damage = new ArrayList<>();
     List<String> refusals = new ArrayList<>();
     for (Phase phase : nemesis.phases()) {
-      String where =
+      String nodeAndTime =
           Members.text(phase.value(), "node")
               + " at "
-              + ScreenText.unbroken(NumberText.roundedSeconds(phase.timeNanos()));
+              + ScreenText.nonBreaking(NumberText.roundedSeconds(phase.timeNanos()));
       if (phase.name().equals(Phase.CORRUPTED)) {
-        damage.add(where + ": " + Members.text(phase.value(), "damage"));
+        damage.add(nodeAndTime + ": " + Members.text(phase.value(), "damage"));
       } else if (phase.name().equals(Phase.REFUSED)) {
         refusals.add(
-            where
+            nodeAndTime
                 + (Members.text(phase.value(), "after").equals("rollback")
                     ? ": exited after its rollback, and was upgraded again"
                     : ": exited on its damaged data, and was not expected to recover"));
       }
     }
-    list("corrupted", damage, "history.ndjson");
-    list("refused", refusals, "history.ndjson");
+    addList("corrupted", damage, "history.ndjson");
+    addList("refused", refusals, "history.ndjson");
   }
 
   /** The headline of an UNKNOWN run already mentions an overloaded machine. */
-  private void overload() {
+  private void addOverloadWarning() {
     if (run.harness().overloaded() && !run.verdict().equals("UNKNOWN")) {
       screen.text(
           "machine",
           "overloaded at times ("
-              + signOfOverload()
+              + describeOverload()
               + "). This can cause slow responses and slow recovery, but not wrong results.");
     }
   }
 
-  private void data() {
-    RunSummary.KeptData data = run.data();
+  private void addNodeData() {
+    RunSummary.RetainedData data = run.data();
     if (data != null && data.leftOutBytes() > 0) {
       screen.text(
           "node data",

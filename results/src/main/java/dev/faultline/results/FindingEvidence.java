@@ -31,25 +31,26 @@ public final class FindingEvidence {
   static final int MAX_OPERATIONS = 9;
 
   /** The maximum number of faults listed that started and ended between the operations. */
-  private static final int MAX_BETWEEN = 3;
+  private static final int MAX_INTERVENING_FAULTS = 3;
 
   /** The length at which values are truncated. */
-  private static final int MAX_VALUE = 36;
+  private static final int MAX_VALUE_LENGTH = 36;
 
   private static final Set<FaultWindow.Effect> WITHOUT_EFFECT =
       EnumSet.of(FaultWindow.Effect.SKIPPED, FaultWindow.Effect.INEFFECTIVE);
 
   private final History history;
   private final OperationText text;
-  private final boolean timed;
+  private final boolean hasTimestamps;
   private final List<FaultWindow> faults;
   private final LeaderTimeline leadership;
   private final List<PowerFailure> powerFailures;
 
   public FindingEvidence(History history) {
     this.history = history;
-    this.text = new OperationText(history, MAX_VALUE);
-    this.timed = history.hasTimes(); // Without timestamps, positions in the history are shown.
+    this.text = new OperationText(history, MAX_VALUE_LENGTH);
+    this.hasTimestamps =
+        history.hasTimes(); // Without timestamps, positions in the history are shown.
     FaultWindows nemesis = FaultWindows.of(history);
     this.faults =
         nemesis.windows().stream()
@@ -59,35 +60,36 @@ public final class FindingEvidence {
     this.powerFailures = PowerFailure.allIn(nemesis);
   }
 
-  public int operations(Finding finding) {
+  public int operationCount(Finding finding) {
     return invocations(finding).size();
   }
 
   /**
    * Returns the evidence for {@code finding}, laid out for {@code width} columns. If the finding
-   * involves no operations, there are no operation lines. {@code elsewhere} says where to find the
-   * operations that do not fit on a screen.
+   * involves no operations, there are no operation lines. {@code overflowHint} says where to find
+   * the operations that do not fit on a screen.
    */
-  public List<String> lines(Finding finding, String elsewhere, int width) {
-    List<Integer> shown = shown(finding);
+  public List<String> lines(Finding finding, String overflowHint, int width) {
+    List<Integer> shown = shownInvocations(finding);
     List<String> aligned = ScreenText.align("  ", shown.stream().map(this::row).toList());
     List<String> lines = new ArrayList<>();
     Set<FaultWindow> described = new LinkedHashSet<>();
     Set<FaultWindow> others = new LinkedHashSet<>();
     for (int i = 0; i < shown.size(); i++) {
       String node = OperationText.finalNode(history, shown.get(i));
-      List<FaultWindow> here = new ArrayList<>();
-      for (FaultWindow fault : active(shown.get(i))) {
-        (strikes(fault, node) ? here : others).add(fault);
+      List<FaultWindow> faultsOnNode = new ArrayList<>();
+      for (FaultWindow fault : activeFaults(shown.get(i))) {
+        (affectsNode(fault, node) ? faultsOnNode : others).add(fault);
       }
       lines.addAll(
-          ScreenText.withRemark(aligned.get(i), remarks(finding, shown.get(i), here), width));
-      described.addAll(here);
+          ScreenText.withRemark(
+              aligned.get(i), annotations(finding, shown.get(i), faultsOnNode), width));
+      described.addAll(faultsOnNode);
     }
     others.removeAll(described);
-    int left = operations(finding) - shown.size();
-    if (left > 0) {
-      lines.add("  … and " + NumberText.count(left, "more operation") + ", " + elsewhere);
+    int omitted = operationCount(finding) - shown.size();
+    if (omitted > 0) {
+      lines.add("  … and " + NumberText.count(omitted, "more operation") + ", " + overflowHint);
     }
     if (!others.isEmpty()) {
       lines.addAll(ScreenText.wrap("  faults on other nodes: ", describe(others), width));
@@ -102,14 +104,15 @@ public final class FindingEvidence {
     if (!between.isEmpty()) {
       lines.addAll(ScreenText.wrap("  faults in between: ", describeFirst(between), width));
     }
-    List<PowerFailure> before =
+    List<PowerFailure> earlierFailures =
         powerFailures.stream().filter(failure -> failure.timeNanos() <= times.getMax()).toList();
-    if (!before.isEmpty()) {
+    if (!earlierFailures.isEmpty()) {
       lines.addAll(
-          ScreenText.wrap("  earlier power failures: ", PowerFailure.describe(before), width));
+          ScreenText.wrap(
+              "  earlier power failures: ", PowerFailure.describe(earlierFailures), width));
     }
     String leaders =
-        times.getCount() == 0 ? "" : leadership.between(times.getMin(), times.getMax());
+        times.getCount() == 0 ? "" : leadership.describeBetween(times.getMin(), times.getMax());
     if (!leaders.isEmpty()) {
       lines.addAll(ScreenText.wrap("  leader: ", leaders, width));
     }
@@ -120,9 +123,9 @@ public final class FindingEvidence {
    * Returns the invocations that fit on a screen, always including the one with the impossible
    * result. For a rule, the possible causes stand between its two queries, most suspicious first.
    */
-  private List<Integer> shown(Finding finding) {
+  private List<Integer> shownInvocations(Finding finding) {
     List<Integer> shown = new ArrayList<>(invocations(finding));
-    if (finding.is(RulesChecker.Breach.WRONG_ANSWER)) {
+    if (finding.is(RulesChecker.RuleAnomaly.WRONG_ANSWER)) {
       shown.sort(
           Comparator.<Integer>comparingInt(i -> isImpossible(finding, i) ? 2 : isQuery(i) ? 0 : 1)
               .thenComparing(RulesChecker.mostSuspiciousFirst(history)));
@@ -140,20 +143,20 @@ public final class FindingEvidence {
   }
 
   private boolean isImpossible(Finding finding, int invocation) {
-    Integer place = finding.impossibleEvent();
-    int event = place == null ? -1 : history.indexOf(place);
+    Integer position = finding.impossibleEvent();
+    int event = position == null ? -1 : history.indexOf(position);
     return event >= 0 && (event == invocation || event == history.counterpart(invocation));
   }
 
   /** Returns the faults on an operation's node, followed by its role in {@code finding}. */
-  private String remarks(Finding finding, int invocation, List<FaultWindow> faultsHere) {
+  private String annotations(Finding finding, int invocation, List<FaultWindow> faultsOnNode) {
     String role = "";
-    if (finding.is(RulesChecker.Breach.WRONG_ANSWER) && isQuery(invocation)) {
+    if (finding.is(RulesChecker.RuleAnomaly.WRONG_ANSWER) && isQuery(invocation)) {
       role = isImpossible(finding, invocation) ? "<- first failed" : "<- last held";
-    } else if (isImpossible(finding, invocation) && operations(finding) > 1) {
+    } else if (isImpossible(finding, invocation) && operationCount(finding) > 1) {
       role = "<- impossible result";
     }
-    return (describe(faultsHere) + " " + ScreenText.unbroken(role)).strip();
+    return (describe(faultsOnNode) + " " + ScreenText.nonBreaking(role)).strip();
   }
 
   /**
@@ -168,7 +171,7 @@ public final class FindingEvidence {
   private LongSummaryStatistics times(Finding finding) {
     return finding.events().stream()
         .mapToInt(history::indexOf)
-        .filter(index -> timed && index >= 0)
+        .filter(index -> hasTimestamps && index >= 0)
         .mapToLong(history::timeNanos)
         .summaryStatistics();
   }
@@ -177,26 +180,26 @@ public final class FindingEvidence {
    * Returns one line per operation, given the positions of their invocations in the history, in
    * that order.
    */
-  public List<String> inOrder(List<Integer> places) {
+  public List<String> operationLines(List<Integer> positions) {
     return ScreenText.align(
-        "  ", places.stream().map(place -> row(history.indexOf(place))).toList());
+        "  ", positions.stream().map(position -> row(history.indexOf(position))).toList());
   }
 
   private static String describe(Collection<FaultWindow> faults) {
     return faults.stream()
-        .map(FaultDescription::since)
-        .map(ScreenText::unbroken)
+        .map(FaultDescription::describeWithStart)
+        .map(ScreenText::nonBreaking)
         .collect(Collectors.joining("; "));
   }
 
   private static String describeFirst(List<FaultWindow> faults) {
-    int others = faults.size() - MAX_BETWEEN;
+    int others = faults.size() - MAX_INTERVENING_FAULTS;
     return others <= 0
         ? describe(faults)
-        : describe(faults.subList(0, MAX_BETWEEN)) + "; and " + others + " more";
+        : describe(faults.subList(0, MAX_INTERVENING_FAULTS)) + "; and " + others + " more";
   }
 
-  private List<FaultWindow> active(int invocation) {
+  private List<FaultWindow> activeFaults(int invocation) {
     int completion = history.counterpart(invocation);
     // An indeterminate operation may take effect at any later time; show only the faults until its
     // last event.
@@ -204,7 +207,7 @@ public final class FindingEvidence {
     return faults.stream()
         .filter(fault -> fault.isActiveBetween(invocation, last))
         // A fault's event is recorded before the fault takes effect, and nodes respond until then.
-        .filter(fault -> !timed || fault.startNanos() <= history.timeNanos(last))
+        .filter(fault -> !hasTimestamps || fault.startNanos() <= history.timeNanos(last))
         .toList();
   }
 
@@ -212,7 +215,7 @@ public final class FindingEvidence {
    * Reports whether {@code fault} targets {@code node}, or a link (such as {@code n1->n2}) to or
    * from it.
    */
-  public static boolean strikes(FaultWindow fault, @Nullable String node) {
+  public static boolean affectsNode(FaultWindow fault, @Nullable String node) {
     return node != null
         && fault.targets().stream()
             .anyMatch(target ->
@@ -226,8 +229,8 @@ public final class FindingEvidence {
    */
   public Set<Integer> invocations(Finding finding) {
     Set<Integer> invocations = new LinkedHashSet<>();
-    for (int place : finding.events()) {
-      int index = history.indexOf(place);
+    for (int position : finding.events()) {
+      int index = history.indexOf(position);
       if (index < 0 || history.process(index) < 0) {
         continue;
       }
@@ -244,23 +247,23 @@ public final class FindingEvidence {
     boolean known = type == EventType.OK || type == EventType.FAIL;
     return List.of(
         "#" + history.place(invocation),
-        timed ? NumberText.seconds(history.timeNanos(invocation)) : "",
+        hasTimestamps ? NumberText.seconds(history.timeNanos(invocation)) : "",
         "–",
-        known ? end(completion) : "?",
+        known ? formatCompletion(completion) : "?",
         history.clientName(history.process(invocation)),
         OperationText.route(history, invocation),
         history.f(invocation),
         text.value(invocation),
-        OperationText.word(type) + remark(completion));
+        OperationText.label(type) + errorSuffix(completion));
   }
 
-  private String end(int completion) {
-    return timed
+  private String formatCompletion(int completion) {
+    return hasTimestamps
         ? NumberText.seconds(history.timeNanos(completion)) + " s"
         : "#" + history.place(completion);
   }
 
-  private String remark(int completion) {
+  private String errorSuffix(int completion) {
     OperationError error = completion < 0 ? null : history.error(completion);
     return completion < 0 ? " (no response)" : error == null ? "" : " (" + error.code() + ")";
   }

@@ -45,7 +45,7 @@ public record FindingKind(
         String formerly) {
 
   /** The part of an invariant violation that describes the particular breach. */
-  private static final Pattern PARTICULARS = Pattern.compile(", but .*", Pattern.DOTALL);
+  private static final Pattern VIOLATION_DETAILS = Pattern.compile(", but .*", Pattern.DOTALL);
 
   /** Checkers whose findings quote the system under test. */
   private static final List<String> QUOTING_CHECKERS =
@@ -55,12 +55,13 @@ public record FindingKind(
   private static final List<String> CHECKERS_WITH_SYMPTOMS =
       List.of("revisions", "linearizable", "replicas");
 
-  private static final String EXITED = LogsChecker.Trouble.EXITED.word();
-  private static final String RECORDED = CommandsChecker.Failure.BROKEN_HISTORY.word();
+  private static final String EXITED = LogsChecker.LogAnomaly.EXITED.word();
+  private static final String RECORDED_HISTORY_VIOLATION =
+      CommandsChecker.Failure.BROKEN_HISTORY.word();
   private static final String NOT_RECOVERED = RecoveryChecker.Failure.NOT_RECOVERED.word();
 
   /** Checkers whose findings carry the name of an assertion, a test command or a rule. */
-  private static final List<String> NAMED_BY_USERS =
+  private static final List<String> CHECKERS_WITH_USER_NAMES =
       List.of(AssertionsChecker.NAME, CommandsChecker.NAME, "rules");
 
   /** The keys that an UNKNOWN result lists because none of their final reads succeeded. */
@@ -73,7 +74,7 @@ public record FindingKind(
   /** Also accepts a kind that an earlier release stored, and translates it to the current one. */
   public FindingKind {
     Objects.requireNonNull(checker, "checker");
-    violation = EarlierKinds.today(checker, violation);
+    violation = LegacyKinds.currentKind(checker, violation);
   }
 
   public FindingKind(String checker, String violation) {
@@ -92,8 +93,9 @@ public record FindingKind(
     return result.violations().stream()
         .findFirst()
         .map(finding -> of(result, finding))
-        .orElseGet(
-            () -> new FindingKind(result.checker(), EarlierKinds.of(EarlierReasons.of(summary))));
+        .orElseGet(() ->
+            new FindingKind(
+                result.checker(), LegacyKinds.deriveName(LegacyReasons.toLegacyWording(summary))));
   }
 
   /** Returns the kind of every violation in {@code results}, the most important first. */
@@ -112,43 +114,44 @@ public record FindingKind(
   }
 
   private static FindingKind of(CheckResult result, Finding finding) {
-    String which = finding.about().which();
+    String subject = finding.about().which();
     String kind =
         finding.kind().isEmpty()
-            ? EarlierKinds.of(result, finding)
-            : finding.kind() + (which.isEmpty() ? "" : ": " + named(result.checker(), which));
+            ? LegacyKinds.deriveName(result, finding)
+            : finding.kind()
+                + (subject.isEmpty() ? "" : ": " + normalizeSubject(result.checker(), subject));
     String former = finding.about().formerly();
-    boolean keepsSymptom = !former.isEmpty() && !former.contains(": ") && !which.isEmpty();
+    boolean keepsSymptom = !former.isEmpty() && !former.contains(": ") && !subject.isEmpty();
     return new FindingKind(
-        result.checker(), kind, withoutParticulars(keepsSymptom ? former + ": " + which : former));
+        result.checker(), kind, normalizeMessage(keepsSymptom ? former + ": " + subject : former));
   }
 
   /**
    * Normalizes a finding's subject, but preserves names that users chose. A rule's name follows its
    * condition in parentheses; only the condition is normalized.
    */
-  private static String named(String checker, String which) {
-    if (checker.equals("logs") && ExitCause.of(which) == ExitCause.EXIT_CODE) {
-      return which;
+  private static String normalizeSubject(String checker, String subject) {
+    if (checker.equals("logs") && ExitCause.of(subject) == ExitCause.EXIT_CODE) {
+      return subject;
     }
-    if (!isNamedByUsers(checker)) {
-      return withoutParticulars(which);
+    if (!hasUserDefinedNames(checker)) {
+      return normalizeMessage(subject);
     }
-    int name = checker.equals("rules") ? Math.max(0, which.lastIndexOf(" (")) : 0;
-    return withoutParticulars(which.substring(0, name)) + which.substring(name);
+    int nameStart = checker.equals("rules") ? Math.max(0, subject.lastIndexOf(" (")) : 0;
+    return normalizeMessage(subject.substring(0, nameStart)) + subject.substring(nameStart);
   }
 
   /** Reports whether the findings of {@code checker} contain names that users chose. */
-  static boolean isNamedByUsers(String checker) {
-    return NAMED_BY_USERS.contains(checker);
+  static boolean hasUserDefinedNames(String checker) {
+    return CHECKERS_WITH_USER_NAMES.contains(checker);
   }
 
   /**
    * Normalizes a message by replacing numbers, node and key names, and nulls with {@code #}, and by
    * dropping everything from ", but " onwards.
    */
-  public static String withoutParticulars(String words) {
-    Matcher numbers = NUMBER.matcher(PARTICULARS.matcher(words).replaceAll(""));
+  public static String normalizeMessage(String message) {
+    Matcher numbers = NUMBER.matcher(VIOLATION_DETAILS.matcher(message).replaceAll(""));
     return NAME_OR_VALUE.matcher(numbers.replaceAll("#")).replaceAll("#");
   }
 
@@ -162,7 +165,7 @@ public record FindingKind(
         && (violation.equals(other.violation)
             || wasStoredAs(other)
             || other.wasStoredAs(this)
-            || (has(ExitCause.LAST_LINE) && other.has(ExitCause.LAST_LINE)));
+            || (hasExitCause(ExitCause.LAST_LINE) && other.hasExitCause(ExitCause.LAST_LINE)));
   }
 
   private boolean wasStoredAs(FindingKind other) {
@@ -181,18 +184,19 @@ public record FindingKind(
         && symptom().equals(other.symptom())
         && (!QUOTING_CHECKERS.contains(checker)
             || matches(other)
-            || (anomaly().equals(RECORDED) && other.anomaly().equals(RECORDED))
+            || (anomaly().equals(RECORDED_HISTORY_VIOLATION)
+                && other.anomaly().equals(RECORDED_HISTORY_VIOLATION))
             || broaderViolations().contains(other.violation)
             || other.broaderViolations().contains(violation));
   }
 
   /** Reports whether this kind names a likely cause, or the message of a crash. */
   public boolean hasSymptom() {
-    return !symptom().isEmpty() || has(ExitCause.MESSAGE) || hasHiddenCrash();
+    return !symptom().isEmpty() || hasExitCause(ExitCause.MESSAGE) || hasHiddenCrash();
   }
 
   /** Reports whether this kind says so little that unrelated bugs are likely to share it. */
-  public boolean fitsUnrelatedBugs() {
+  public boolean mayMatchUnrelatedBugs() {
     return violation.equals("no-order")
         || violation.equals(NOT_RECOVERED)
         || exitCause().filter(cause -> !cause.isSpecific()).isPresent();
@@ -209,7 +213,7 @@ public record FindingKind(
         : Optional.empty();
   }
 
-  private boolean has(ExitCause cause) {
+  private boolean hasExitCause(ExitCause cause) {
     return exitCause().equals(Optional.of(cause));
   }
 
@@ -238,16 +242,16 @@ public record FindingKind(
   }
 
   /** Returns the names under which earlier releases stored this kind. */
-  public List<String> earlierViolations() {
-    List<String> names = new ArrayList<>(EarlierKinds.namesOf(checker, violation));
+  public List<String> legacyViolations() {
+    List<String> names = new ArrayList<>(LegacyKinds.legacyNamesOf(checker, violation));
     if (!formerly.isEmpty()) {
       FindingKind former = new FindingKind(checker, formerly);
       names.add(former.violation);
-      names.addAll(former.earlierViolations());
+      names.addAll(former.legacyViolations());
     }
     for (String broader : broaderViolations()) {
       names.add(broader);
-      names.addAll(EarlierKinds.namesOf(checker, broader));
+      names.addAll(LegacyKinds.legacyNamesOf(checker, broader));
     }
     return names;
   }
@@ -273,7 +277,7 @@ public record FindingKind(
    */
   public String title() {
     Optional<String> title =
-        has(ExitCause.INVARIANT)
+        hasExitCause(ExitCause.INVARIANT)
             ? Optional.of(LogsChecker.INVARIANT_VIOLATED)
             : KindTitles.of(anomaly());
     return title.map(name -> detail().isEmpty() ? name : name + ": " + detail()).orElse(violation);
@@ -281,7 +285,7 @@ public record FindingKind(
 
   /** Returns the checker's name for people; see {@link CheckResult#displayName}. */
   public String displayName() {
-    return has(ExitCause.INVARIANT) ? CheckResult.INVARIANTS : checker;
+    return hasExitCause(ExitCause.INVARIANT) ? CheckResult.INVARIANTS : checker;
   }
 
   @Override

@@ -30,7 +30,7 @@ public record FinishedRun(
     RunSummary summary, History history, List<CheckResult> results, Path directory) {
 
   /** Checkers that assess the run itself. Only the others can be helped by more checking time. */
-  private static final List<String> ABOUT_THE_RUN =
+  private static final List<String> RUN_HEALTH_CHECKERS =
       List.of("stats", "recovery", "logs", CommandsChecker.NAME);
 
   /**
@@ -59,8 +59,8 @@ public record FinishedRun(
     return !summary.isSimulated() || Files.isDirectory(new RunDirectory(directory).logs("n1"));
   }
 
-  public String sentence() {
-    return ScreenText.plain(new FinalScreen(this, ScreenStyle.STORED).headline());
+  public String headline() {
+    return ScreenText.withPlainSpaces(new FinalScreen(this, ScreenStyle.STORED).headline());
   }
 
   public String screen(ScreenStyle style) {
@@ -112,7 +112,7 @@ public record FinishedRun(
     if (!summary.verdict().equals("UNKNOWN")) {
       return List.of();
     }
-    if (FullDisk.isIn(summary.reason())) {
+    if (FullDisk.isIndicatedBy(summary.reason())) {
       return List.of(FullDisk.REMEDY);
     }
     String reason = String.valueOf(summary.reason());
@@ -139,17 +139,18 @@ public record FinishedRun(
     if (summary.harness().overloaded()) {
       advice.add("Run it again on an idle machine, or with a lower --rate and fewer --nodes.");
     }
-    List<String> missing = new ArrayList<>(summary.faults());
+    List<String> ineffectiveFaults = new ArrayList<>(summary.faults());
     summary.availability().stream()
         .filter(fault -> fault.effective() > 0)
-        .forEach(fault -> missing.remove(fault.fault()));
+        .forEach(fault -> ineffectiveFaults.remove(fault.fault()));
     if (FaultWindows.of(history).windows().stream().anyMatch(this::targetKeptAnswering)) {
       advice.add(
           "Faultline can kill and pause only processes that the node's program starts. Start the"
               + " server directly, not through systemd, Docker, su or sudo.");
-    } else if (!missing.isEmpty()) {
+    } else if (!ineffectiveFaults.isEmpty()) {
       advice.add(
-          "These faults had no observable effect: %s.".formatted(String.join(", ", missing))
+          "These faults had no observable effect: %s."
+                  .formatted(String.join(", ", ineffectiveFaults))
               + " Try longer faults (--fault-duration 10s) or a longer run (--duration 2m).");
     }
     if (FaultWindows.of(history).phase(Phase.UNRECOVERED).isPresent()) {
@@ -178,14 +179,14 @@ public record FinishedRun(
   }
 
   private boolean isUnknownOnlyDueToCheckers() {
-    String given = summary.reason();
+    String storedReason = summary.reason();
     List<CheckResult> unknown =
         results.stream().filter(each -> each.verdict() instanceof Verdict.Unknown).toList();
-    return unknown.stream().noneMatch(result -> ABOUT_THE_RUN.contains(result.checker()))
+    return unknown.stream().noneMatch(result -> RUN_HEALTH_CHECKERS.contains(result.checker()))
         && unknown.stream()
             .anyMatch(result ->
                 result.verdict() instanceof Verdict.Unknown(String reason)
-                    && (given == null || given.contains(reason)));
+                    && (storedReason == null || storedReason.contains(reason)));
   }
 
   private boolean targetKeptAnswering(FaultWindow fault) {

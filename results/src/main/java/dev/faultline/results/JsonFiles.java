@@ -87,7 +87,7 @@ public final class JsonFiles {
   }
 
   /** The mapper for {@code Json} values, which preserves the full precision of numbers. */
-  private static final JsonMapper TREES =
+  private static final JsonMapper TREE_MAPPER =
       JsonMapper.builder()
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -96,7 +96,7 @@ public final class JsonFiles {
   private static final class TreeWriter extends ValueSerializer<Json> {
     @Override
     public void serialize(Json value, JsonGenerator out, SerializationContext context) {
-      context.writeValue(out, TREES.readTree(JsonWriter.toString(withValidNames(value))));
+      context.writeValue(out, TREE_MAPPER.readTree(JsonWriter.toString(withValidNames(value))));
     }
 
     private static Json withValidNames(Json value) {
@@ -132,7 +132,8 @@ public final class JsonFiles {
     @Override
     public Json.Obj deserialize(JsonParser in, DeserializationContext context) {
       return in.currentToken() == JsonToken.START_OBJECT
-          ? (Json.Obj) JsonReader.parse(ControlCharacters.escape(TREES.readTree(in).toString()))
+          ? (Json.Obj)
+              JsonReader.parse(ControlCharacters.escape(TREE_MAPPER.readTree(in).toString()))
           : (Json.Obj) context.handleUnexpectedToken(Json.Obj.class, in);
     }
   }
@@ -205,7 +206,7 @@ public final class JsonFiles {
   private JsonFiles() {}
 
   /** Returns {@code value} as the content of a JSON file. */
-  public static String text(Object value) {
+  public static String toJson(Object value) {
     return STRICT.writeValueAsString(value) + "\n";
   }
 
@@ -214,10 +215,10 @@ public final class JsonFiles {
    * partial content.
    */
   public static void write(Path file, Object value) throws IOException {
-    Path fresh = file.resolveSibling("." + file.getFileName() + ".tmp");
+    Path temporary = file.resolveSibling("." + file.getFileName() + ".tmp");
     // Text from the system under test may contain lone surrogates, which UTF-8 cannot encode.
-    Files.writeString(fresh, ControlCharacters.escape(text(value)), StandardCharsets.UTF_8);
-    Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
+    Files.writeString(temporary, ControlCharacters.escape(toJson(value)), StandardCharsets.UTF_8);
+    Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
   /**
@@ -237,9 +238,9 @@ public final class JsonFiles {
       }
       return STRICT.readValue(bytes, type);
     } catch (JacksonException e) {
-      TokenStreamLocation place = locate(bytes, e);
-      int line = Math.max(place.getLineNr(), 1);
-      int column = Math.max(place.getColumnNr(), 1);
+      TokenStreamLocation location = locate(bytes, e);
+      int line = Math.max(location.getLineNr(), 1);
+      int column = Math.max(location.getColumnNr(), 1);
       throw new StoredResultsException(file + ":" + line + ":" + column + ": " + explain(e), e);
     }
   }
@@ -257,11 +258,11 @@ public final class JsonFiles {
           return in.currentTokenLocation();
         }
       }
-    } catch (JacksonException broken) {
+    } catch (JacksonException parseError) {
       // The text is truncated or malformed before the member, so report that location.
-      return known(broken.getLocation());
+      return orUnknownLocation(parseError.getLocation());
     }
-    return known(e.getLocation());
+    return orUnknownLocation(e.getLocation());
   }
 
   private static String name(JacksonException.Reference step) {
@@ -269,21 +270,21 @@ public final class JsonFiles {
     return member == null ? Integer.toString(step.getIndex()) : member;
   }
 
-  private static TokenStreamLocation known(@Nullable TokenStreamLocation place) {
-    return place == null ? TokenStreamLocation.NA : place;
+  private static TokenStreamLocation orUnknownLocation(@Nullable TokenStreamLocation location) {
+    return location == null ? TokenStreamLocation.NA : location;
   }
 
   private static String explain(JacksonException e) {
-    String where =
+    String memberPath =
         e.getPath().stream()
             .map(step -> step.getPropertyName() == null ? "[" + name(step) + "]" : name(step))
             .collect(joining("."));
     if (e instanceof UnrecognizedPropertyException unknown) {
-      return "unknown member " + where + "; known here: " + unknown.getKnownPropertyIds();
+      return "unknown member " + memberPath + "; known here: " + unknown.getKnownPropertyIds();
     }
     if (e.getOriginalMessage().startsWith("Missing required creator property")) {
-      return "member " + where + " is missing";
+      return "member " + memberPath + " is missing";
     }
-    return (where.isEmpty() ? "" : where + ": ") + e.getOriginalMessage();
+    return (memberPath.isEmpty() ? "" : memberPath + ": ") + e.getOriginalMessage();
   }
 }

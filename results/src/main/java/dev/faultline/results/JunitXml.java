@@ -42,33 +42,34 @@ public final class JunitXml {
   private void counts(List<TestCase> cases) {
     long nanos = cases.stream().mapToLong(TestCase::durationNanos).sum();
     xml.attributes("tests", cases.size(), "failures", count(cases, Result.FAILED));
-    xml.attributes("errors", count(cases, Result.UNDECIDED));
+    xml.attributes("errors", count(cases, Result.INCONCLUSIVE));
     xml.attributes("skipped", count(cases, Result.SKIPPED), "time", NumberText.seconds(nanos));
   }
 
   private static long count(List<TestCase> cases, Result result) {
-    return cases.stream().filter(each -> each.result() == result).count();
+    return cases.stream().filter(testCase -> testCase.result() == result).count();
   }
 
-  private void testcase(TestCase each) {
-    xml.text("\n    ").open("testcase", "name", each.name(), "classname", each.className());
-    xml.attributes("time", NumberText.seconds(each.durationNanos()));
+  private void testcase(TestCase testCase) {
+    xml.text("\n    ").open("testcase", "name", testCase.name(), "classname", testCase.className());
+    xml.attributes("time", NumberText.seconds(testCase.durationNanos()));
     xml.text("\n      ").open("properties");
-    each.properties()
+    testCase
+        .properties()
         .forEach((name, value) ->
-            xml.text("\n        ").empty("property", "name", name, "value", value));
+            xml.text("\n        ").emptyElement("property", "name", name, "value", value));
     xml.text("\n      ").close();
-    String text = each.text();
-    switch (each.result()) {
+    String text = testCase.text();
+    switch (testCase.result()) {
       case PASSED -> {}
-      case FAILED -> leaf("failure", text, "type", each.type(), "message", each.message());
-      case UNDECIDED -> {
-        String message = "inconclusive: " + each.message();
-        leaf("error", text, "type", each.type(), "message", message);
+      case FAILED -> leaf("failure", text, "type", testCase.type(), "message", testCase.message());
+      case INCONCLUSIVE -> {
+        String message = "inconclusive: " + testCase.message();
+        leaf("error", text, "type", testCase.type(), "message", message);
       }
-      case SKIPPED -> leaf("skipped", "", "message", each.message());
+      case SKIPPED -> leaf("skipped", "", "message", testCase.message());
     }
-    if (each.result() != Result.SKIPPED) {
+    if (testCase.result() != Result.SKIPPED) {
       leaf("system-out", text);
     }
     xml.text("\n    ").close();

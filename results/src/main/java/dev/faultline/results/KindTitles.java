@@ -31,20 +31,20 @@ final class KindTitles {
               ReplicaAnomaly.values(),
               EventualAnomaly.values(),
               LogAnomaly.values(),
-              LogsChecker.Trouble.values(),
+              LogsChecker.LogAnomaly.values(),
               RecoveryChecker.Failure.values(),
-              RulesChecker.Breach.values(),
+              RulesChecker.RuleAnomaly.values(),
               StatsChecker.Warning.values(),
-              AssertionsChecker.Broken.values(),
+              AssertionsChecker.Failure.values(),
               CommandsChecker.Failure.values())
           .flatMap(Stream::of)
           .toList();
 
   private KindTitles() {}
 
-  static Optional<String> of(String word) {
+  static Optional<String> of(String label) {
     return ALL.stream()
-        .filter(kind -> kind.word().equals(word))
+        .filter(kind -> kind.word().equals(label))
         .map(Finding.Kind::title)
         .findFirst();
   }

@@ -35,8 +35,8 @@ public record LeaderTimeline(List<Term> terms) {
       if (phase.name().equals("leader")
           && phase.value().members().get("node") instanceof Json.Text(String node)
           && phase.value().members().get("term") instanceof Json.Int(long number)) {
-        long killed = killed(nemesis, node, phase.timeNanos());
-        terms.add(new Term(node, number, phase.timeNanos(), killed, deposed(nemesis, phase)));
+        long killed = killedNanos(nemesis, node, phase.timeNanos());
+        terms.add(new Term(node, number, phase.timeNanos(), killed, deposedNanos(nemesis, phase)));
       }
     }
     return new LeaderTimeline(terms);
@@ -50,12 +50,14 @@ public record LeaderTimeline(List<Term> terms) {
     return terms.size() < 2 || terms.stream().map(Term::number).distinct().count() > 1;
   }
 
-  private static long deposed(FaultWindows nemesis, Phase leader) {
-    Map<String, Json> office = leader.value().members();
+  private static long deposedNanos(FaultWindows nemesis, Phase leader) {
+    Map<String, Json> leaderFields = leader.value().members();
     return nemesis.phases().stream()
         .filter(phase -> phase.name().equals("deposed") && phase.event() > leader.event())
-        .filter(phase -> Objects.equals(phase.value().members().get("node"), office.get("node")))
-        .filter(phase -> Objects.equals(phase.value().members().get("term"), office.get("term")))
+        .filter(
+            phase -> Objects.equals(phase.value().members().get("node"), leaderFields.get("node")))
+        .filter(
+            phase -> Objects.equals(phase.value().members().get("term"), leaderFields.get("term")))
         .mapToLong(Phase::timeNanos)
         .findFirst()
         .orElse(Long.MAX_VALUE);
@@ -67,12 +69,15 @@ public record LeaderTimeline(List<Term> terms) {
    * Long#MAX_VALUE} if there is none.
    */
   public long untilNanos(int index) {
-    long seen = Math.min(terms.get(index).killedNanos(), terms.get(index).deposedNanos());
+    long observedEndNanos =
+        Math.min(terms.get(index).killedNanos(), terms.get(index).deposedNanos());
     boolean isLast = index + 1 == terms.size();
-    return seen < Long.MAX_VALUE || isLast ? seen : terms.get(index + 1).fromNanos();
+    return observedEndNanos < Long.MAX_VALUE || isLast
+        ? observedEndNanos
+        : terms.get(index + 1).fromNanos();
   }
 
-  private static long killed(FaultWindows nemesis, String node, long afterNanos) {
+  private static long killedNanos(FaultWindows nemesis, String node, long afterNanos) {
     return nemesis.windows().stream()
         .filter(fault -> fault.keepsTargetsDown() && fault.targets().contains(node))
         .filter(fault -> fault.effect() != FaultWindow.Effect.SKIPPED)
@@ -87,23 +92,25 @@ public record LeaderTimeline(List<Term> terms) {
    * n5, term 21, seen from 56.3 s}. Returns an empty string if no leader had been observed by
    * {@code toNanos}.
    */
-  public String between(long fromNanos, long toNanos) {
-    List<Term> begun = terms.stream().filter(term -> term.fromNanos() <= toNanos).toList();
-    if (begun.isEmpty()) {
+  public String describeBetween(long fromNanos, long toNanos) {
+    List<Term> startedTerms = terms.stream().filter(term -> term.fromNanos() <= toNanos).toList();
+    if (startedTerms.isEmpty()) {
       return "";
     }
     int first = 0;
-    while (first + 1 < begun.size() && begun.get(first + 1).fromNanos() <= fromNanos) {
+    while (first + 1 < startedTerms.size()
+        && startedTerms.get(first + 1).fromNanos() <= fromNanos) {
       first++;
     }
-    int end = Math.min(begun.size() + 1, terms.size());
-    int left = Math.max(0, end - first - MAX_SHOWN);
-    boolean nobodySince = end == begun.size() && begun.getLast().killedNanos() <= toNanos;
-    return terms.subList(first, end - left).stream()
+    int end = Math.min(startedTerms.size() + 1, terms.size());
+    int omitted = Math.max(0, end - first - MAX_SHOWN);
+    boolean noLeaderSince =
+        end == startedTerms.size() && startedTerms.getLast().killedNanos() <= toNanos;
+    return terms.subList(first, end - omitted).stream()
             .map(term -> describe(term, fromNanos, toNanos))
             .collect(Collectors.joining("; "))
-        + (left == 0 ? "" : "; … and " + left + " more")
-        + (nobodySince ? "; no new leader was seen since" : "");
+        + (omitted == 0 ? "" : "; … and " + omitted + " more")
+        + (noLeaderSince ? "; no new leader was seen since" : "");
   }
 
   private String describe(Term term, long fromNanos, long toNanos) {

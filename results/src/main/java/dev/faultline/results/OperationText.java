@@ -12,15 +12,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Formats the operations of a history for display: {@code read 713}, {@code cas 1 → 2}.
  *
- * @param longest the length, in characters, at which values are truncated
+ * @param maxValueLength the length, in characters, at which values are truncated
  */
-public record OperationText(History history, int longest) {
+public record OperationText(History history, int maxValueLength) {
 
   /** Functions that have no result other than success. */
-  private static final List<String> ACTS = List.of("acquire", "release", "lock", "unlock");
+  private static final List<String> FUNCTIONS_WITHOUT_RESULT =
+      List.of("acquire", "release", "lock", "unlock");
 
   /** Functions for which the argument is shown instead of the server's reply. */
-  private static final List<String> CHANGES =
+  private static final List<String> WRITE_FUNCTIONS =
       List.of(
           "write", "put", "set", "append", "add", "remove", "delete", "enqueue", "push", "publish");
 
@@ -48,7 +49,7 @@ public record OperationText(History history, int longest) {
   }
 
   /** Returns the word for an outcome on screens. Histories keep Jepsen's {@code info}. */
-  public static String word(EventType outcome) {
+  public static String label(EventType outcome) {
     return switch (outcome) {
       case OK, INVOKE -> outcome.word();
       case FAIL -> "failed";
@@ -62,38 +63,39 @@ public record OperationText(History history, int longest) {
    */
   public String value(int invocation) {
     EventType type = outcome(invocation);
-    Json asked = history.value(invocation);
+    Json argument = history.value(invocation);
     Json returned =
         type == EventType.OK ? history.value(history.counterpart(invocation)) : Json.NULL;
-    boolean isPlain = !(returned instanceof Json.Array || returned instanceof Json.Obj);
+    boolean isScalar = !(returned instanceof Json.Array || returned instanceof Json.Obj);
     if (history.f(invocation).equals("cas")
-        && (isPlain || returned.equals(asked))
-        && asked instanceof Json.Array(List<Json> pair)
+        && (isScalar || returned.equals(argument))
+        && argument instanceof Json.Array(List<Json> pair)
         && pair.size() == 2) {
-      return show(pair.getFirst()) + " → " + show(pair.getLast());
+      return format(pair.getFirst()) + " → " + format(pair.getLast());
     }
-    if (asked instanceof Json.Null) {
-      boolean hasNoResult = returned instanceof Json.Null && ACTS.contains(history.f(invocation));
+    if (argument instanceof Json.Null) {
+      boolean hasNoResult =
+          returned instanceof Json.Null && FUNCTIONS_WITHOUT_RESULT.contains(history.f(invocation));
       return type != EventType.OK || hasNoResult
           ? ""
-          : show(returned); // For a read, the value read.
+          : format(returned); // For a read, the value read.
     }
     if (returned instanceof Json.Null
-        || returned.equals(asked)
-        || (isPlain && isReply(invocation))) {
-      return show(asked);
+        || returned.equals(argument)
+        || (isScalar && isAcknowledgment(invocation))) {
+      return format(argument);
     }
     // The result adds to the argument, such as the values that a transaction read.
-    return isPlain ? show(asked) + " → " + show(returned) : show(returned);
+    return isScalar ? format(argument) + " → " + format(returned) : format(returned);
   }
 
   /** Reports whether the result is a mere acknowledgment, such as the {@code OK} of Redis. */
-  private boolean isReply(int invocation) {
-    return CHANGES.contains(history.f(invocation).toLowerCase(Locale.ROOT));
+  private boolean isAcknowledgment(int invocation) {
+    return WRITE_FUNCTIONS.contains(history.f(invocation).toLowerCase(Locale.ROOT));
   }
 
-  private String show(Json value) {
+  private String format(Json value) {
     String text = JsonWriter.toString(value);
-    return text.length() <= longest ? text : text.substring(0, longest - 1) + "…";
+    return text.length() <= maxValueLength ? text : text.substring(0, maxValueLength - 1) + "…";
   }
 }

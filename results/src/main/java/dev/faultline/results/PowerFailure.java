@@ -45,8 +45,8 @@ public record PowerFailure(long timeNanos, List<String> nodes) {
             .limit(MAX_SHOWN)
             .sorted(Comparator.comparingLong(PowerFailure::timeNanos))
             .map(failure ->
-                ScreenText.unbroken(
-                    ScreenText.listed(failure.nodes)
+                ScreenText.nonBreaking(
+                    ScreenText.joinWithAnd(failure.nodes)
                         + " at "
                         + NumberText.roundedSeconds(failure.timeNanos)))
             .collect(Collectors.joining("; "));

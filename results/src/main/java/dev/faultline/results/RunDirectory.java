@@ -31,17 +31,17 @@ public record RunDirectory(Path path) {
   public static final String LATEST = "latest";
 
   private static final String HISTORY = "history.ndjson";
-  private static final DateTimeFormatter TIME =
+  private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /** The charset in which the JVM encodes file names. */
-  private static final Charset FILE_NAMES =
+  private static final Charset FILE_NAME_CHARSET =
       Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), StandardCharsets.UTF_8);
 
   /**
    * The maximum length of a name. File systems allow 255 bytes, which must include the timestamp.
    */
-  private static final int MAX_BYTES = 200;
+  private static final int MAX_NAME_BYTES = 200;
 
   /**
    * Creates the directory of a run that started at {@code started}. An existing directory is never
@@ -54,7 +54,7 @@ public record RunDirectory(Path path) {
    * @throws IOException if the directory cannot be created
    */
   public static RunDirectory prepare(Path base, String name, Instant started) throws IOException {
-    Path directory = unused(base, name, started);
+    Path directory = createUnique(base, name, started);
     Files.createDirectory(directory.resolve("logs"));
     return new RunDirectory(directory);
   }
@@ -65,15 +65,16 @@ public record RunDirectory(Path path) {
    *
    * @throws IOException if the directory cannot be created
    */
-  public static Path createUnused(Path base, String name, Instant started) throws IOException {
-    Path directory = unused(base, name, started);
+  public static Path createUniqueAsLatest(Path base, String name, Instant started)
+      throws IOException {
+    Path directory = createUnique(base, name, started);
     new RunDirectory(directory).makeLatest();
     return directory;
   }
 
-  private static Path unused(Path base, String name, Instant started) throws IOException {
+  private static Path createUnique(Path base, String name, Instant started) throws IOException {
     Files.createDirectories(base);
-    String stem = TIME.format(started) + "-" + plain(name);
+    String stem = TIME_FORMAT.format(started) + "-" + sanitize(name);
     for (int attempt = 1; ; attempt++) {
       Path candidate = base.resolve(attempt == 1 ? stem : stem + "-" + attempt);
       try {
@@ -93,7 +94,7 @@ public record RunDirectory(Path path) {
    *     what to do
    */
   public static RunDirectory open(Path path) {
-    Path directory = follow(path);
+    Path directory = resolvePointer(path);
     if (!Files.exists(directory)) {
       throw new StoredResultsException(
           directory + " does not exist. Runs are stored in results/runs unless --out was given.");
@@ -168,30 +169,30 @@ public record RunDirectory(Path path) {
   }
 
   public Path logs(String node) {
-    return logs().resolve(plain(node));
+    return logs().resolve(sanitize(node));
   }
 
   /**
    * Sanitizes a file name. Non-ASCII letters are kept if the file name charset can encode all of
    * them.
    */
-  private static String plain(String name) {
-    String plain = name.replaceAll("[^\\p{L}\\p{M}\\p{N}._-]+", "-");
-    if (!FILE_NAMES.newEncoder().canEncode(plain)) {
-      plain = plain.replaceAll("[^A-Za-z0-9._-]+", "-");
+  private static String sanitize(String name) {
+    String sanitized = name.replaceAll("[^\\p{L}\\p{M}\\p{N}._-]+", "-");
+    if (!FILE_NAME_CHARSET.newEncoder().canEncode(sanitized)) {
+      sanitized = sanitized.replaceAll("[^A-Za-z0-9._-]+", "-");
     }
-    while (plain.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
-      plain = plain.substring(0, plain.offsetByCodePoints(plain.length(), -1));
+    while (sanitized.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
+      sanitized = sanitized.substring(0, sanitized.offsetByCodePoints(sanitized.length(), -1));
     }
-    plain = plain.replaceAll("^[.-]+|[.-]+$", "");
-    return plain.isEmpty() ? "run" : plain;
+    sanitized = sanitized.replaceAll("^[.-]+|[.-]+$", "");
+    return sanitized.isEmpty() ? "run" : sanitized;
   }
 
   /**
    * Resolves a pointer such as {@code latest}, and returns any other path unchanged. Output about a
    * run must name its own directory, because the pointer will later point elsewhere.
    */
-  public static Path follow(Path pointer) {
+  public static Path resolvePointer(Path pointer) {
     try {
       if (Files.isSymbolicLink(pointer)) {
         return pointer.resolveSibling(Files.readSymbolicLink(pointer));
@@ -215,22 +216,23 @@ public record RunDirectory(Path path) {
   public void makeLatest() throws IOException {
     Path directoryName = path.getFileName();
     Path base = path.resolveSibling("");
-    Path place = base.resolve(LATEST);
-    if (Files.exists(place, LinkOption.NOFOLLOW_LINKS) && !isPointer(place)) {
+    Path pointer = base.resolve(LATEST);
+    if (Files.exists(pointer, LinkOption.NOFOLLOW_LINKS) && !isPointer(pointer)) {
       return;
     }
     // Create it under a temporary name and rename it, so that readers never find it missing.
-    Path fresh = base.resolve("." + LATEST + "-" + directoryName);
-    Files.deleteIfExists(fresh);
+    Path temporary = base.resolve("." + LATEST + "-" + directoryName);
+    Files.deleteIfExists(temporary);
     try {
-      Files.createSymbolicLink(fresh, directoryName);
+      Files.createSymbolicLink(temporary, directoryName);
     } catch (UnsupportedOperationException | FileSystemException unused) {
-      Files.writeString(fresh, directoryName + "\n", StandardCharsets.UTF_8);
+      Files.writeString(temporary, directoryName + "\n", StandardCharsets.UTF_8);
     }
     try {
-      Files.move(fresh, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Files.move(
+          temporary, pointer, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (AtomicMoveNotSupportedException unused) {
-      Files.move(fresh, place, StandardCopyOption.REPLACE_EXISTING);
+      Files.move(temporary, pointer, StandardCopyOption.REPLACE_EXISTING);
     } catch (NoSuchFileException unused) {
       // It was deleted concurrently. The pointer is only a convenience, so the run continues.
     }
@@ -241,7 +243,7 @@ public record RunDirectory(Path path) {
     String target = "";
     if (Files.isSymbolicLink(file)) {
       target = Files.readSymbolicLink(file).toString();
-    } else if (Files.isRegularFile(file) && Files.size(file) <= 2 * MAX_BYTES) {
+    } else if (Files.isRegularFile(file) && Files.size(file) <= 2 * MAX_NAME_BYTES) {
       target = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
     }
     return target.matches("\\d{4}-\\d\\d-\\d\\dT[\\d-]+Z-[^/\\n]+");

@@ -43,14 +43,14 @@ public record RunResults(
 
     /** Converts this stored form back to a checker's result. */
     public CheckResult result() {
-      Verdict known =
+      Verdict parsedVerdict =
           switch (verdict) {
             case "VALID" -> Verdict.valid();
             case "INVALID" -> Verdict.invalid();
             default -> Verdict.unknown(Objects.requireNonNullElse(reason, "no reason was stored"));
           };
       return new CheckResult(
-          checker, known, summary, findings, details, milliseconds * 1_000_000, peakBytes);
+          checker, parsedVerdict, summary, findings, details, milliseconds * 1_000_000, peakBytes);
     }
 
     public static Check of(CheckResult result) {

@@ -69,8 +69,8 @@ public record RunSummary(
     List<String> again,
     String recheck,
     List<FaultAvailability> availability,
-    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable WallReading clock,
-    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable KeptData data) {
+    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable WallClockAnchor clock,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable RetainedData data) {
 
   /** The version of the format that this class reads and writes. */
   public static final int VERSION = 1;
@@ -93,7 +93,7 @@ public record RunSummary(
     /**
      * A lag this long is enough for a client to time out, and for a cluster to start an election.
      */
-    private static final long TOO_LATE_NANOS = 1_000_000_000;
+    private static final long STARVATION_LAG_NANOS = 1_000_000_000;
 
     /** Creates a measurement without the machine's load. */
     public HarnessHealth(
@@ -104,7 +104,8 @@ public record RunSummary(
     /** Reports whether the harness or the nodes were starved of CPU time. */
     public boolean overloaded() {
       return starved()
-          || (tasksPerProcessor != null && tasksPerProcessor >= RecoveryChecker.TOO_MANY_TASKS);
+          || (tasksPerProcessor != null
+              && tasksPerProcessor >= RecoveryChecker.OVERLOAD_TASKS_PER_CPU);
     }
 
     /**
@@ -112,7 +113,7 @@ public record RunSummary(
      * clients and probes observed.
      */
     public boolean starved() {
-      return loopLatenessMaxNanos >= TOO_LATE_NANOS;
+      return loopLatenessMaxNanos >= STARVATION_LAG_NANOS;
     }
   }
 
@@ -121,7 +122,7 @@ public record RunSummary(
    *
    * @param leftOutBytes how much was deleted because it exceeded the default size limit
    */
-  public record KeptData(long keptBytes, long leftOutBytes) {}
+  public record RetainedData(long keptBytes, long leftOutBytes) {}
 
   public RunSummary {
     nodes = List.copyOf(nodes);
@@ -180,8 +181,8 @@ public record RunSummary(
 
   /** Like {@link #describeSystem}, but with a different name for the system. */
   public String describeSystemAs(String name) {
-    String named = systemVersion == null ? name : name + " " + systemVersion;
-    return Stream.of(named, cluster, links)
+    String nameAndVersion = systemVersion == null ? name : name + " " + systemVersion;
+    return Stream.of(nameAndVersion, cluster, links)
         .filter(Objects::nonNull)
         .distinct() // In a simulation, both the cluster and the links are "simulated".
         .collect(joining(", "));

@@ -34,9 +34,9 @@ public record SeriesEvidence(long conclusive, List<String> faults, long weak, St
     boolean hasViolation =
         results.stream().anyMatch(result -> result.verdict() instanceof Verdict.Invalid);
     for (CheckResult result : results) {
-      if (result.verdict() instanceof Verdict.Unknown(String why)
+      if (result.verdict() instanceof Verdict.Unknown(String unknownReason)
           && !(hasViolation && result.checker().equals(RecoveryChecker.NAME))) {
-        return new SeriesEvidence(0, List.of(), 1, why);
+        return new SeriesEvidence(0, List.of(), 1, unknownReason);
       }
     }
     List<String> effective =
@@ -50,7 +50,7 @@ public record SeriesEvidence(long conclusive, List<String> faults, long weak, St
   }
 
   /** Returns the evidence of both series together. */
-  public SeriesEvidence and(SeriesEvidence other) {
+  public SeriesEvidence merge(SeriesEvidence other) {
     return new SeriesEvidence(
         conclusive + other.conclusive,
         Stream.concat(faults.stream(), other.faults.stream()).distinct().sorted().toList(),
@@ -59,7 +59,7 @@ public record SeriesEvidence(long conclusive, List<String> faults, long weak, St
   }
 
   /** Describes what the series must still test before it can pass; empty if nothing is missing. */
-  public Optional<String> gap(List<String> requestedFaults) {
+  public Optional<String> describeGap(List<String> requestedFaults) {
     if (conclusive == 0) {
       return Optional.of(
           weak == 0

@@ -31,7 +31,7 @@ public record TestCase(
     /** A guarantee was violated, or a limit was missed. */
     FAILED,
     /** The run was inconclusive. */
-    UNDECIDED,
+    INCONCLUSIVE,
     /** It was not run. */
     SKIPPED;
 
@@ -41,7 +41,7 @@ public record TestCase(
           ? PASSED
           : verdict.equals("INVALID") || exitCode == ExitCode.LIMIT_MISSED.status()
               ? FAILED
-              : UNDECIDED;
+              : INCONCLUSIVE;
     }
   }
 
@@ -50,7 +50,7 @@ public record TestCase(
     Map<String, String> properties = new LinkedHashMap<>(Map.of("seed", summary.seed()));
     summary.again().stream().findFirst().ifPresent(command -> properties.put("again", command));
     properties.put("recheck", summary.recheck());
-    properties.put("directory", ShellCommand.portable(run.directory()));
+    properties.put("directory", ShellCommand.portablePath(run.directory()));
     return new TestCase(
         "faultline." + summary.system() + "." + summary.workload(),
         run.testName(),
@@ -58,7 +58,7 @@ public record TestCase(
         summary.durationNanos(),
         Result.of(summary.verdict(), summary.exitCode()),
         summary.verdict(),
-        run.sentence(),
+        run.headline(),
         "seed " + summary.seed() + "\n" + run.screen(ScreenStyle.STORED),
         properties);
   }

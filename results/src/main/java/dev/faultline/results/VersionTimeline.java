@@ -126,9 +126,11 @@ public record VersionTimeline(List<Period> periods) {
             .formatted(
                 label(false),
                 label(true),
-                upgraded.equals(all) ? "every node" : ScreenText.listed(upgraded) + " only",
-                rolledBack.isEmpty() ? "" : "; " + ScreenText.listed(rolledBack) + " rolled back",
-                ScreenText.unbroken(NumberText.duration(mixedNanos(endNanos)))));
+                upgraded.equals(all) ? "every node" : ScreenText.joinWithAnd(upgraded) + " only",
+                rolledBack.isEmpty()
+                    ? ""
+                    : "; " + ScreenText.joinWithAnd(rolledBack) + " rolled back",
+                ScreenText.nonBreaking(NumberText.duration(mixedNanos(endNanos)))));
   }
 
   private List<String> nodes(Predicate<Period> test) {

@@ -19,14 +19,16 @@ class FaultCoverageTest {
   @Test
   void nodesWithoutAnEffectiveFaultAndSupportingServicesAreNamed() {
     assertThat(
-            FaultCoverage.gaps(
+            FaultCoverage.describeGaps(
                 List.of("n1", "n3", "n4"), Runs.history(scratch, SERVICES + Runs.STALE_READ)))
         .contains("n1, n3; services that are not nodes (see --services): keys, client");
   }
 
   @Test
   void nothingIsNamedIfEveryNodeWasHitOrTheRunHadNoFaults() {
-    assertThat(FaultCoverage.gaps(List.of("n4"), Runs.history(scratch, Runs.STALE_READ))).isEmpty();
-    assertThat(FaultCoverage.gaps(List.of("n1"), Runs.history(scratch, SERVICES))).isEmpty();
+    assertThat(FaultCoverage.describeGaps(List.of("n4"), Runs.history(scratch, Runs.STALE_READ)))
+        .isEmpty();
+    assertThat(FaultCoverage.describeGaps(List.of("n1"), Runs.history(scratch, SERVICES)))
+        .isEmpty();
   }
 }

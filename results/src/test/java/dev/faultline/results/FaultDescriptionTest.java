@@ -15,6 +15,6 @@ class FaultDescriptionTest {
     "2, crowd.Crowd, 2 Crowds"
   })
   void faultsAreCounted(long number, String kind, String told) {
-    assertThat(FaultDescription.counted(number, kind)).isEqualTo(told);
+    assertThat(FaultDescription.formatCount(number, kind)).isEqualTo(told);
   }
 }

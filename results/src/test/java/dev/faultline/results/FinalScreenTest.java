@@ -6,7 +6,7 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
-import dev.faultline.results.RunSummary.KeptData;
+import dev.faultline.results.RunSummary.RetainedData;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ScreenText;
 import java.io.IOException;
@@ -95,7 +95,7 @@ class FinalScreenTest {
     RunSummary run =
         Runs.with(
             Runs.summary("INVALID", null, 1),
-            new WallReading(Instant.parse("2026-11-23T02:14:10.500Z"), 1_000_000_000L),
+            new WallClockAnchor(Instant.parse("2026-11-23T02:14:10.500Z"), 1_000_000_000L),
             null);
 
     assertThat(render(run, Runs.result("linearizable", Verdict.invalid(), "x", Runs.staleRead())))
@@ -106,7 +106,7 @@ class FinalScreenTest {
   @Test
   void aSimulatedRunOmitsWhatAppliesOnlyToRealNodes() {
     RunSummary invalid =
-        Runs.with(Runs.summary("INVALID", null, 1), new WallReading(Instant.EPOCH, 0), null);
+        Runs.with(Runs.summary("INVALID", null, 1), new WallClockAnchor(Instant.EPOCH, 0), null);
     assertThat(
             render(
                 Runs.simulated(invalid),
@@ -133,9 +133,9 @@ class FinalScreenTest {
   void reportsOmittedNodeDataAndHowToKeepIt() {
     RunSummary run = Runs.summary("UNKNOWN", "no time", 2);
 
-    assertThat(render(Runs.with(run, null, new KeptData(12_400_000, 233_000_000))).lines())
+    assertThat(render(Runs.with(run, null, new RetainedData(12_400_000, 233_000_000))).lines())
         .contains("  node data  12 MB kept, 233 MB deleted; use --keep-data to keep all of it");
-    assertThat(render(Runs.with(run, null, new KeptData(900, 0)))).doesNotContain("node data");
+    assertThat(render(Runs.with(run, null, new RetainedData(900, 0)))).doesNotContain("node data");
   }
 
   @Test

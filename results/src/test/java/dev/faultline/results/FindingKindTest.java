@@ -8,7 +8,7 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
-import dev.faultline.checkers.logs.LogsChecker.Trouble;
+import dev.faultline.checkers.logs.LogsChecker.LogAnomaly;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -49,18 +49,18 @@ class FindingKindTest {
   void aMoreSpecificKindKeepsItsReleasedNameAsAnAlias() {
     assertThat(
             FindingKind.parse("revisions: missed-change: compacted without cancellation")
-                .earlierViolations())
+                .legacyViolations())
         .contains("missed-change");
     assertThat(
             FindingKind.parse("revisions: missed-change: deletion at the compaction revision")
-                .earlierViolations())
+                .legacyViolations())
         .contains("missed-change", "torn-write");
     assertThat(
             FindingKind.parse("linearizable: no-order: after a rejected transaction")
-                .earlierViolations())
+                .legacyViolations())
         .contains("no-order");
     FindingKind panic = exit("logged panic: page # already freed");
-    assertThat(panic.earlierViolations())
+    assertThat(panic.legacyViolations())
         .contains("exited unasked", "exited unasked: it had lost its power before");
     assertThat(panic.title()).isEqualTo("Node crashed: logged panic: page # already freed");
   }
@@ -104,7 +104,7 @@ class FindingKindTest {
     FindingKind kind = new FindingKind(checker, kept);
     assertThat(kind).isEqualTo(new FindingKind(checker, today));
     assertThat(kind.violation()).isEqualTo(today);
-    assertThat(kind.earlierViolations()).contains(kept);
+    assertThat(kind.legacyViolations()).contains(kept);
   }
 
   @ParameterizedTest
@@ -138,9 +138,9 @@ class FindingKindTest {
       })
   void namesThatUsersGaveStayAsTheyAre(String checker, String which, String told, String kept) {
     FindingKind kind =
-        kind(checker, finding(Trouble.EXITED, "x").with(About.NOTHING.withWhich(which)));
+        kind(checker, finding(LogAnomaly.EXITED, "x").with(About.NOTHING.withWhich(which)));
     assertThat(kind.violation()).isEqualTo("exited unasked: " + told);
-    assertThat(kind.earlierViolations()).contains("exited unasked: " + kept);
+    assertThat(kind.legacyViolations()).contains("exited unasked: " + kept);
   }
 
   /** Results of earlier releases have sentences alone. */
@@ -213,7 +213,7 @@ class FindingKindTest {
     CheckResult result =
         new CheckResult("any", Verdict.unknown(today), today, List.of(), NO_DETAILS, 0, 0);
     assertThat(FindingKind.of(result))
-        .isEqualTo(new FindingKind("any", FindingKind.withoutParticulars(earlier)));
+        .isEqualTo(new FindingKind("any", FindingKind.normalizeMessage(earlier)));
   }
 
   @Test
@@ -225,13 +225,14 @@ class FindingKindTest {
     assertThat(gap.resembles(FindingKind.parse("recovery: not-recovered: logged panic: full")))
         .isFalse();
     assertThat(plain.resembles(gap)).isTrue();
-    assertThat(gap.earlierViolations())
+    assertThat(gap.legacyViolations())
         .contains(plain.violation())
-        .containsAll(plain.earlierViolations());
+        .containsAll(plain.legacyViolations());
   }
 
   private static FindingKind exit(String reason) {
-    return kind("logs", finding(Trouble.EXITED, "it ended").with(About.NOTHING.withWhich(reason)));
+    return kind(
+        "logs", finding(LogAnomaly.EXITED, "it ended").with(About.NOTHING.withWhich(reason)));
   }
 
   private static FindingKind kind(String checker, Finding finding) {
@@ -254,10 +255,11 @@ class FindingKindTest {
   @Test
   void aFailedStartKeepsTheKindThatEarlierHuntsStored() {
     assertThat(
-            EarlierReasons.of("node n1 exited during startup with code 7: Its log in x is empty."))
+            LegacyReasons.toLegacyWording(
+                "node n1 exited during startup with code 7: Its log in x is empty."))
         .isEqualTo("node n1 ended at once, exit code 7: It wrote nothing to its log in x.");
     assertThat(
-            EarlierReasons.of(
+            LegacyReasons.toLegacyWording(
                 "The same seed reproduces this failure. If the cluster needs more time to start, raise --start-timeout."))
         .isEqualTo(
             "The same seed does the same again. If it only needs longer, give it more with --start-timeout.");

@@ -37,8 +37,8 @@ class LeaderTimelineTest {
 
   @Test
   void termsAreNotShownIfEveryLeaderReportsTheSameOne() {
-    assertThat(read(TWO_LEADERS).between(200, 300)).isEqualTo("n2, term 2");
-    assertThat(read(TWO_LEADERS.replace("\"term\":2", "\"term\":1")).between(200, 300))
+    assertThat(read(TWO_LEADERS).describeBetween(200, 300)).isEqualTo("n2, term 2");
+    assertThat(read(TWO_LEADERS.replace("\"term\":2", "\"term\":1")).describeBetween(200, 300))
         .isEqualTo("n2");
   }
 

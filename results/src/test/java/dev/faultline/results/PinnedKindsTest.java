@@ -88,7 +88,7 @@ class PinnedKindsTest {
       case "elections" -> new ElectionChecker();
       case "fencing" -> new FencingChecker();
       case "g-set" -> new EventualChecker(name, Duration.ZERO);
-      case "kafka" -> KafkaChecker.usual();
+      case "kafka" -> KafkaChecker.withDefaults();
       case "locks" -> new LockChecker();
       case "logs" -> new LogsChecker();
       case "recovery" -> new RecoveryChecker();

@@ -11,7 +11,7 @@ import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.results.RunSummary.HarnessHealth;
-import dev.faultline.results.RunSummary.KeptData;
+import dev.faultline.results.RunSummary.RetainedData;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
@@ -139,7 +139,8 @@ public final class Runs {
   }
 
   /** Returns {@code run} with what later releases store. */
-  static RunSummary with(RunSummary run, @Nullable WallReading clock, @Nullable KeptData data) {
+  static RunSummary with(
+      RunSummary run, @Nullable WallClockAnchor clock, @Nullable RetainedData data) {
     return with(run, "clock", clock, "data", data);
   }
 

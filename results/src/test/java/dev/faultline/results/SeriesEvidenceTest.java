@@ -16,9 +16,10 @@ class SeriesEvidenceTest {
   void aCrashIsEvidenceOnlyIfTheRunAlsoTestedTheWorkload() {
     SeriesEvidence early = crashed(Verdict.unknown("no operation succeeded"));
 
-    assertThat(early.gap(List.of())).contains("no run was conclusive: no operation succeeded");
-    assertThat(early.and(crashed(Verdict.valid())).gap(List.of())).isEmpty();
-    assertThat(crashed(Verdict.valid()).gap(List.of("kill"))).isPresent();
+    assertThat(early.describeGap(List.of()))
+        .contains("no run was conclusive: no operation succeeded");
+    assertThat(early.merge(crashed(Verdict.valid())).describeGap(List.of())).isEmpty();
+    assertThat(crashed(Verdict.valid()).describeGap(List.of("kill"))).isPresent();
   }
 
   @Test

@@ -40,7 +40,8 @@ class StoredFilesTest {
     RunSummary broken = Runs.deviating(Runs.summary("UNKNOWN", "no \"time\"\n", 2), "acks-early");
 
     RunSummary full =
-        Runs.with(valid, new WallReading(valid.started(), 7), new RunSummary.KeptData(3, 4));
+        Runs.with(
+            valid, new WallClockAnchor(valid.started(), 7), new RunSummary.RetainedData(3, 4));
 
     for (RunSummary run : List.of(Runs.inDocker(valid, "3.5.16"), full, valid, broken)) {
       run.write(file);

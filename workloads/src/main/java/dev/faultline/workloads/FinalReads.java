@@ -10,9 +10,9 @@ import java.util.List;
 /** Generators for the final reads of a run, which are sent through every node. */
 public final class FinalReads {
 
-  private static final int TRIES = 5;
-  private static final Duration PAUSE = Duration.ofMillis(200);
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final int MAX_ATTEMPTS = 5;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+  private static final Duration TIME_LIMIT = Duration.ofSeconds(30);
 
   private FinalReads() {}
 
@@ -22,8 +22,8 @@ public final class FinalReads {
    *
    * @param nodes the number of nodes; thread {@code t} is connected to node {@code t % nodes}
    */
-  public static Generator throughEach(int nodes, List<? extends Operation> reads) {
-    return throughEach(nodes, reads, TRIES, LIMIT);
+  public static Generator onEachNode(int nodes, List<? extends Operation> reads) {
+    return onEachNode(nodes, reads, MAX_ATTEMPTS, TIME_LIMIT);
   }
 
   /**
@@ -34,21 +34,21 @@ public final class FinalReads {
    * @param tries the maximum number of attempts per operation
    * @param limit the time limit for the whole phase
    */
-  public static Generator throughEach(
+  public static Generator onEachNode(
       int nodes, List<? extends Operation> operations, int tries, Duration limit) {
-    return throughEach(nodes, Generators.of(operations).untilOk(tries, PAUSE), limit);
+    return onEachNode(nodes, Generators.of(operations).untilOk(tries, RETRY_DELAY), limit);
   }
 
   /**
-   * Returns a generator that runs a copy of {@code each} against every node that has a client
+   * Returns a generator that runs a copy of {@code generator} against every node that has a client
    * thread.
    *
    * @param nodes the number of nodes; thread {@code t} is connected to node {@code t % nodes}
    * @param limit the time limit for the whole phase
    */
-  public static Generator throughEach(int nodes, Generator each, Duration limit) {
+  public static Generator onEachNode(int nodes, Generator generator, Duration limit) {
     Generator[] perNode = new Generator[nodes];
-    Arrays.setAll(perNode, node -> each.onThreads(thread -> thread % nodes == node));
+    Arrays.setAll(perNode, node -> generator.onThreads(thread -> thread % nodes == node));
     return Generators.any(perNode).timeLimit(limit);
   }
 }

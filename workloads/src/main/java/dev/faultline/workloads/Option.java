@@ -67,16 +67,21 @@ public record Option<T>(
 
   /**
    * Returns an integer option whose value lies between {@code min} and {@code max}, inclusive. Its
-   * default is {@code standard}.
+   * default is {@code defaultValue}.
    */
   public static Option<Integer> number(
-      String name, String standard, String description, String unused, int min, int max) {
+      String name,
+      String defaultValue,
+      String description,
+      String inapplicableReason,
+      int min,
+      int max) {
     return new Option<>(
         name,
         "N",
-        standard,
+        defaultValue,
         description,
-        unused,
+        inapplicableReason,
         text -> numberBetween(min, max, text),
         String::valueOf);
   }
@@ -85,21 +90,25 @@ public record Option<T>(
    * Returns an option whose value is a comma-separated list of the constants of {@code type},
    * written in lower case with hyphens.
    *
-   * @param none the word for the empty list, which is the default
+   * @param emptyLabel the word for the empty list, which is the default
    */
   public static <E extends Enum<E>> Option<Set<E>> subset(
-      String name, Class<E> type, String none, String description, String unused) {
-    Map<String, E> words = new LinkedHashMap<>();
-    EnumSet.allOf(type).forEach(constant -> words.put(word(constant), constant));
+      String name,
+      Class<E> type,
+      String emptyLabel,
+      String description,
+      String inapplicableReason) {
+    Map<String, E> byLabel = new LinkedHashMap<>();
+    EnumSet.allOf(type).forEach(constant -> byLabel.put(word(constant), constant));
     Function<String, Set<E>> reader =
         text -> {
           Set<E> chosen = EnumSet.noneOf(type);
-          for (String word : text.equals(none) ? new String[0] : text.split(",", -1)) {
-            E constant = words.get(word.strip());
+          for (String label : text.equals(emptyLabel) ? new String[0] : text.split(",", -1)) {
+            E constant = byLabel.get(label.strip());
             if (constant == null) {
               throw new IllegalArgumentException(
                   "'%s' is not valid; use %s, or a comma-separated list of %s"
-                      .formatted(word.strip(), none, String.join(", ", words.keySet())));
+                      .formatted(label.strip(), emptyLabel, String.join(", ", byLabel.keySet())));
             }
             chosen.add(constant);
           }
@@ -108,13 +117,13 @@ public record Option<T>(
     return new Option<>(
         name,
         "LIST",
-        none,
+        emptyLabel,
         description,
-        unused,
+        inapplicableReason,
         reader,
         chosen ->
             chosen.isEmpty()
-                ? none
+                ? emptyLabel
                 : chosen.stream().map(Option::word).collect(Collectors.joining(",")));
   }
 

@@ -10,9 +10,10 @@ import java.util.function.BiFunction;
 /**
  * A workload assembled from its components, which uses the default checker for its model.
  *
- * @param main creates the generator of the main phase from the node names and the concurrency
- * @param last creates the generator of the final phase from the node names and the keys that were
- *     used
+ * @param mainPhaseFactory creates the generator of the main phase from the node names and the
+ *     concurrency
+ * @param finalPhaseFactory creates the generator of the final phase from the node names and the
+ *     keys that were used
  */
 public record StandardWorkload(
     String name,
@@ -20,23 +21,24 @@ public record StandardWorkload(
     List<String> functions,
     String model,
     boolean trustsClocks,
-    BiFunction<List<String>, Integer, Generator> main,
-    BiFunction<List<String>, Collection<String>, Generator> last)
+    BiFunction<List<String>, Integer, Generator> mainPhaseFactory,
+    BiFunction<List<String>, Collection<String>, Generator> finalPhaseFactory)
     implements Workload {
 
   /** Returns a copy of this workload with a different final phase. */
-  public StandardWorkload endingWith(
-      BiFunction<List<String>, Collection<String>, Generator> otherLast) {
-    return new StandardWorkload(name, needs, functions, model, trustsClocks, main, otherLast);
+  public StandardWorkload withFinalPhase(
+      BiFunction<List<String>, Collection<String>, Generator> factory) {
+    return new StandardWorkload(
+        name, needs, functions, model, trustsClocks, mainPhaseFactory, factory);
   }
 
   @Override
   public Generator mainPhase(List<String> nodes, int concurrency) {
-    return main.apply(nodes, concurrency);
+    return mainPhaseFactory.apply(nodes, concurrency);
   }
 
   @Override
   public Generator finalPhase(List<String> nodes, Collection<String> keys) {
-    return last.apply(nodes, keys);
+    return finalPhaseFactory.apply(nodes, keys);
   }
 }

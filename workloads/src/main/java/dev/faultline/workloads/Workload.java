@@ -76,7 +76,7 @@ public interface Workload {
   default Checker checker() {
     String model = model();
     return switch (model) {
-      case RevisionChecker.NAME -> RevisionChecker.whereDeletionsFind();
+      case RevisionChecker.NAME -> RevisionChecker.assumingDeletedKeysExist();
       case LockChecker.NAME -> new LockChecker();
       case FencingChecker.NAME -> new FencingChecker();
       case ElectionChecker.NAME -> new ElectionChecker();

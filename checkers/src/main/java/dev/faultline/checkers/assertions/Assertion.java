@@ -19,11 +19,11 @@ import java.util.stream.Stream;
  *
  * @param node the name of the node or other program that made the report
  * @param message the text of the assertion, which also identifies it
- * @param place the source location; may be empty
+ * @param location the source location; may be empty
  * @param details data that the program attached, or JSON null
  */
 public record Assertion(
-    String node, Type type, String message, Outcome outcome, String place, Json details) {
+    String node, Type type, String message, Outcome outcome, String location, Json details) {
 
   /** The function name of assertion events in a history. */
   public static final String FUNCTION = "assertion";
@@ -54,7 +54,7 @@ public record Assertion(
     /** Not a property, but another event in a program's output. */
     NOTICE;
 
-    String word() {
+    String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -67,14 +67,14 @@ public record Assertion(
     REACHED,
     /** The assertion is declared and should be reached in some run, but has not been yet. */
     EXPECTED,
-    /** The program reported a guidance value. The details are a {@link Nearness}. */
+    /** The program reported a guidance value. The details are a {@link GuidanceValue}. */
     NEARER,
     /** A report may have been lost. The message gives the reason. */
     UNREADABLE,
     /** The program reported that the system is ready for test commands. */
     SETUP_COMPLETE;
 
-    String word() {
+    String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -88,28 +88,28 @@ public record Assertion(
     if (!isAssertion(line) && !line.contains(GUIDANCE) && !line.contains(SETUP)) {
       return Optional.empty();
     }
-    Json all;
+    Json root;
     try {
-      all = ReportParser.parse(line);
+      root = ReportParser.parse(line);
     } catch (SyntaxException unused) {
       return isAssertion(line)
           ? Optional.of(malformed(node, "is not valid JSON", line))
           : Optional.empty();
     }
-    if (!member(all, ASSERT).equals(Json.NULL)) {
-      return asserted(node, member(all, ASSERT), line);
+    if (!member(root, ASSERT).equals(Json.NULL)) {
+      return parseAssertion(node, member(root, ASSERT), line);
     }
-    if (text(member(all, SETUP), "status").equals("complete")) {
+    if (text(member(root, SETUP), "status").equals("complete")) {
       return Optional.of(
           new Assertion(
               node, Type.NOTICE, "setup_complete", Outcome.SETUP_COMPLETE, "", Json.NULL));
     }
-    Json guidance = member(all, GUIDANCE);
-    return Nearness.of(guidance)
+    Json guidance = member(root, GUIDANCE);
+    return GuidanceValue.of(guidance)
         .filter(unused -> isHit(guidance) && !message(guidance).isEmpty())
-        .map(nearness ->
+        .map(guidanceValue ->
             new Assertion(
-                node, Type.GUIDANCE, message(guidance), Outcome.NEARER, "", nearness.json()));
+                node, Type.GUIDANCE, message(guidance), Outcome.NEARER, "", guidanceValue.json()));
   }
 
   /** Returns whether {@code line} appears to be an assertion report, even a malformed one. */
@@ -135,7 +135,7 @@ public record Assertion(
     return !member(report, "hit").equals(Json.of(false));
   }
 
-  private static Optional<Assertion> asserted(String node, Json report, String line) {
+  private static Optional<Assertion> parseAssertion(String node, Json report, String line) {
     Type type = type(report).orElse(null);
     if (type == null) {
       return Optional.of(malformed(node, "has no known 'assert_type'", line));
@@ -153,14 +153,14 @@ public record Assertion(
                 type,
                 message,
                 outcome,
-                place(member(report, "location")),
+                location(member(report, "location")),
                 member(report, "details")));
   }
 
   private static Optional<Type> type(Json report) {
-    String word = text(report, "assert_type");
-    if (!word.equalsIgnoreCase("reachability")) {
-      return named(Type.values(), word)
+    String assertType = text(report, "assert_type");
+    if (!assertType.equalsIgnoreCase("reachability")) {
+      return fromLabel(Type.values(), assertType)
           .filter(type -> type != Type.GUIDANCE && type != Type.NOTICE);
     }
     // The protocol distinguishes the two kinds by must_hit; display_type is only a label.
@@ -178,13 +178,13 @@ public record Assertion(
     boolean holds = member(report, "condition").equals(Json.of(true));
     boolean isExpected =
         type != Type.UNREACHABLE && !member(report, "must_hit").equals(Json.of(false));
-    Optional<Outcome> notYet = isExpected ? Optional.of(Outcome.EXPECTED) : Optional.empty();
+    Optional<Outcome> unreached = isExpected ? Optional.of(Outcome.EXPECTED) : Optional.empty();
     if (!isHit(report)) {
-      return notYet;
+      return unreached;
     }
     return switch (type) {
       case ALWAYS -> Optional.of(holds ? Outcome.REACHED : Outcome.BROKEN);
-      case SOMETIMES -> holds ? Optional.of(Outcome.REACHED) : notYet;
+      case SOMETIMES -> holds ? Optional.of(Outcome.REACHED) : unreached;
       case REACHABLE -> Optional.of(Outcome.REACHED);
       case UNREACHABLE -> Optional.of(Outcome.BROKEN);
       case GUIDANCE, NOTICE -> Optional.empty();
@@ -192,21 +192,21 @@ public record Assertion(
   }
 
   /** Returns the guidance value, if this is a guidance report. */
-  public Optional<Nearness> nearness() {
-    return outcome == Outcome.NEARER ? Nearness.of(details) : Optional.empty();
+  public Optional<GuidanceValue> guidanceValue() {
+    return outcome == Outcome.NEARER ? GuidanceValue.of(details) : Optional.empty();
   }
 
   /**
    * Formats a source location as {@code com.example.Bank.pay (Bank.java:12)}, omitting unknown
    * parts.
    */
-  private static String place(Json location) {
+  private static String location(Json location) {
     if (text(location, "class").equals("class") && text(location, "file").equals("file")) {
       return ""; // The Java SDK writes these placeholders when it does not know the location.
     }
     String code =
         Stream.of(text(location, "class"), text(location, "function"))
-            .filter(word -> !word.isEmpty())
+            .filter(part -> !part.isEmpty())
             .collect(Collectors.joining("."));
     long line = number(location, "begin_line");
     String file = text(location, "file") + (line > 0 ? ":" + line : "");
@@ -217,11 +217,11 @@ public record Assertion(
   public Json.Obj json() {
     Map<String, Json> members = new LinkedHashMap<>();
     members.put("node", Json.of(node));
-    members.put("type", Json.of(type.word()));
+    members.put("type", Json.of(type.label()));
     members.put("message", Json.of(message));
-    members.put("outcome", Json.of(outcome.word()));
-    if (!place.isEmpty()) {
-      members.put("place", Json.of(place));
+    members.put("outcome", Json.of(outcome.label()));
+    if (!location.isEmpty()) {
+      members.put("place", Json.of(location));
     }
     if (!details.equals(Json.NULL)) {
       members.put("details", details);
@@ -231,8 +231,8 @@ public record Assertion(
 
   /** Parses the result of {@link #json}. Returns empty for any other value. */
   public static Optional<Assertion> of(Json value) {
-    Optional<Type> type = named(Type.values(), text(value, "type"));
-    Optional<Outcome> outcome = named(Outcome.values(), text(value, "outcome"));
+    Optional<Type> type = fromLabel(Type.values(), text(value, "type"));
+    Optional<Outcome> outcome = fromLabel(Outcome.values(), text(value, "outcome"));
     return type.isEmpty() || outcome.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -245,7 +245,7 @@ public record Assertion(
                 member(value, "details")));
   }
 
-  private static <E extends Enum<E>> Optional<E> named(E[] all, String word) {
-    return Arrays.stream(all).filter(one -> one.name().equalsIgnoreCase(word)).findFirst();
+  private static <E extends Enum<E>> Optional<E> fromLabel(E[] constants, String label) {
+    return Arrays.stream(constants).filter(one -> one.name().equalsIgnoreCase(label)).findFirst();
   }
 }

@@ -36,52 +36,57 @@ public final class AssertionReader {
   public static final String COMMAND_FILE_PREFIX = "assertions-command-";
 
   /** Matches these two files, and those of earlier incarnations and of test commands. */
-  private static final String FILES = "{assertions,sdk}*.jsonl";
+  private static final String FILE_GLOB = "{assertions,sdk}*.jsonl";
 
   /**
    * The maximum number of non-failing assertions that are reported. Without a limit, a program that
    * uses a new message for each request would flood the history. Failures are always reported.
    */
-  private static final int MAX_HELD = 10_000;
+  private static final int MAX_NON_FAILING = 10_000;
 
   /** The files by inode, where the platform has one, because a restart renames a node's files. */
   private final Map<Object, TailedFile> tails = new HashMap<>();
 
   private final Set<TailedFile> withAssertions = new HashSet<>();
 
-  private final Set<String> known = new HashSet<>();
+  private final Set<String> seen = new HashSet<>();
 
   /** The best guidance value from any program, by message. */
-  private final Map<String, Nearness> nearest = new HashMap<>();
+  private final Map<String, GuidanceValue> bestGuidance = new HashMap<>();
 
   /** Records a report and returns whether it adds new information. */
   public boolean add(Assertion report) {
     String name = report.type() + " " + report.message();
     return switch (report.outcome()) {
-      case BROKEN -> known.add("broken at " + report.node() + " " + name);
-      case REACHED -> known.size() < MAX_HELD && known.add("reached " + name);
+      case BROKEN -> seen.add("broken at " + report.node() + " " + name);
+      case REACHED -> seen.size() < MAX_NON_FAILING && seen.add("reached " + name);
       case EXPECTED ->
-          known.size() < MAX_HELD
-              && !known.contains("reached " + name)
-              && known.add("expected " + name);
-      case NEARER -> report.nearness().filter(now -> isNearer(report.message(), now)).isPresent();
-      case UNREADABLE -> known.add("unreadable at " + report.node());
-      case SETUP_COMPLETE -> known.add("setup complete");
+          seen.size() < MAX_NON_FAILING
+              && !seen.contains("reached " + name)
+              && seen.add("expected " + name);
+      case NEARER ->
+          report
+              .guidanceValue()
+              .filter(value -> recordIfCloser(report.message(), value))
+              .isPresent();
+      case UNREADABLE -> seen.add("unreadable at " + report.node());
+      case SETUP_COMPLETE -> seen.add("setup complete");
     };
   }
 
-  private boolean isNearer(String message, Nearness now) {
-    Nearness before = nearest.get(message);
-    boolean isNearer = before == null ? nearest.size() < MAX_HELD : before.compareTo(now) < 0;
-    if (isNearer) {
-      nearest.put(message, now);
+  private boolean recordIfCloser(String message, GuidanceValue value) {
+    GuidanceValue previous = bestGuidance.get(message);
+    boolean isCloser =
+        previous == null ? bestGuidance.size() < MAX_NON_FAILING : previous.compareTo(value) < 0;
+    if (isCloser) {
+      bestGuidance.put(message, value);
     }
-    return isNearer;
+    return isCloser;
   }
 
   /** Returns the files in a program's output directory that may contain reports. */
   public static List<Path> filesIn(@Nullable Path directory) throws IOException {
-    List<Path> files = new ArrayList<>(LogFiles.in(directory, FILES));
+    List<Path> files = new ArrayList<>(LogFiles.list(directory, FILE_GLOB));
     // Numbered files are in numerical order, and before the file of the current incarnation.
     files.sort(
         Comparator.comparing((Path file) -> file.endsWith(FILE) || file.endsWith(FALLBACK_FILE))
@@ -101,12 +106,12 @@ public final class AssertionReader {
    * @param files each program's {@link #FILE}, by program name; it need not exist. The {@linkplain
    *     #filesIn other files} in its directory are read too
    */
-  public List<Assertion> next(Map<String, Path> files) throws IOException {
+  public List<Assertion> readNew(Map<String, Path> files) throws IOException {
     return read(files, /* isLast= */ false);
   }
 
-  /** Like {@link #next}, for the last call. It also reads last lines that have no line end. */
-  public List<Assertion> last(Map<String, Path> files) throws IOException {
+  /** Like {@link #readNew}, for the last call. It also reads last lines that have no line end. */
+  public List<Assertion> readRemaining(Map<String, Path> files) throws IOException {
     return read(files, /* isLast= */ true);
   }
 
@@ -114,7 +119,7 @@ public final class AssertionReader {
     List<Assertion> reports = new ArrayList<>();
     for (Map.Entry<String, Path> program : files.entrySet()) {
       String node = program.getKey();
-      Consumer<Assertion> found =
+      Consumer<Assertion> sink =
           report -> {
             if (add(report)) {
               reports.add(report);
@@ -122,23 +127,25 @@ public final class AssertionReader {
           };
       for (Path file : filesIn(program.getValue().toAbsolutePath().getParent())) {
         try {
-          readFile(node, file, isLast, found);
+          readFile(node, file, isLast, sink);
         } catch (IOException e) {
           // A file that has just been renamed is found under its new name by the next call.
           if (isLast && !Files.notExists(file)) {
-            found.accept(
+            sink.accept(
                 Assertion.unreadable(
                     node, "wrote an assertion file that cannot be read", Json.of(e.toString())));
           }
         }
       }
     }
-    reports.removeIf(
-        one -> one.nearness().filter(then -> !then.equals(nearest.get(one.message()))).isPresent());
+    reports.removeIf(one ->
+        one.guidanceValue()
+            .filter(value -> !value.equals(bestGuidance.get(one.message())))
+            .isPresent());
     return reports;
   }
 
-  private void readFile(String node, Path path, boolean isLast, Consumer<Assertion> found)
+  private void readFile(String node, Path path, boolean isLast, Consumer<Assertion> sink)
       throws IOException {
     BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
     if (!attributes.isRegularFile()) {
@@ -156,7 +163,7 @@ public final class AssertionReader {
         return; // It was renamed while it was being opened.
       }
       if (tail.rewindIfRewritten(file) && withAssertions.contains(tail)) {
-        found.accept(
+        sink.accept(
             Assertion.unreadable(
                 node,
                 "ran several processes that overwrote each other's assertions; set"
@@ -164,7 +171,7 @@ public final class AssertionReader {
                     + " with a different NAME for each",
                 Json.NULL));
       }
-      boolean isOfCommand = String.valueOf(path.getFileName()).startsWith(COMMAND_FILE_PREFIX);
+      boolean isCommandFile = String.valueOf(path.getFileName()).startsWith(COMMAND_FILE_PREFIX);
       tail.read(
           file,
           (line, terminated) -> {
@@ -174,8 +181,9 @@ public final class AssertionReader {
             if (terminated || isLast) {
               parse(node, line, terminated).stream()
                   // A test command cannot announce that test commands may start.
-                  .filter(one -> !isOfCommand || one.outcome() != Assertion.Outcome.SETUP_COMPLETE)
-                  .forEach(found);
+                  .filter(
+                      one -> !isCommandFile || one.outcome() != Assertion.Outcome.SETUP_COMPLETE)
+                  .forEach(sink);
             }
           });
     }
@@ -186,9 +194,9 @@ public final class AssertionReader {
    * that is what remains when its writer is killed.
    */
   private static List<Assertion> parse(String node, String line, boolean terminated) {
-    Optional<Assertion> whole = Assertion.parse(node, line);
-    if (whole.isEmpty() || whole.get().outcome() != Assertion.Outcome.UNREADABLE) {
-      return whole.stream().toList();
+    Optional<Assertion> parsed = Assertion.parse(node, line);
+    if (parsed.isEmpty() || parsed.get().outcome() != Assertion.Outcome.UNREADABLE) {
+      return parsed.stream().toList();
     }
     List<String> parts = ReportParser.split(line);
     List<Assertion> reports = new ArrayList<>();

@@ -2,10 +2,10 @@ package dev.faultline.checkers.assertions;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Judgement;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.assertions.Assertion.Outcome;
@@ -44,7 +44,7 @@ public final class AssertionsChecker implements Checker {
   private static final String NO_ASSERTIONS = "no node reported any assertion";
 
   /** The ways in which an assertion can fail. */
-  public enum Broken implements Finding.Kind {
+  public enum Failure implements Finding.Kind {
     /** A condition that must always hold was false. */
     BROKEN_ASSERTION("Assertion failed"),
     /** Code that is marked as unreachable was executed. */
@@ -52,7 +52,7 @@ public final class AssertionsChecker implements Checker {
 
     private final String title;
 
-    Broken(String title) {
+    Failure(String title) {
       this.title = title;
     }
 
@@ -77,39 +77,39 @@ public final class AssertionsChecker implements Checker {
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     History history = recording.history();
-    List<Report> all = new ArrayList<>();
+    List<Report> reports = new ArrayList<>();
     AssertionReader reader = new AssertionReader();
     for (int i = 0; i < history.size(); i++) {
       int event = i;
       reportAt(history, i)
           .ifPresent(assertion -> {
             reader.add(assertion);
-            all.add(new Report(assertion, event));
+            reports.add(new Report(assertion, event));
           });
     }
     try {
       reader
-          .last(files(recording.logDirectory()))
-          .forEach(assertion -> all.add(new Report(assertion, -1)));
+          .readRemaining(files(recording.logDirectory()))
+          .forEach(assertion -> reports.add(new Report(assertion, -1)));
     } catch (IOException e) {
-      return new Judgement(List.of(), "", "the nodes' assertion output cannot be read: " + e)
-          .by(NAME, startNanos);
+      return new CheckOutcome(List.of(), "", "the nodes' assertion output cannot be read: " + e)
+          .toResult(NAME, startNanos);
     }
     Optional<String> lost =
-        all.stream()
+        reports.stream()
             .map(Report::assertion)
             .filter(assertion -> assertion.outcome() == Outcome.UNREADABLE)
             .findFirst()
-            .map(AssertionsChecker::whyLost);
-    all.removeIf(report ->
+            .map(AssertionsChecker::lostReportReason);
+    reports.removeIf(report ->
         report.assertion.outcome() == Outcome.NEARER
             || report.assertion.type() == Assertion.Type.NOTICE);
-    Map<String, List<Report>> broken = new LinkedHashMap<>();
+    Map<String, List<Report>> failures = new LinkedHashMap<>();
     SortedMap<String, Json> reached = new TreeMap<>();
-    for (Report report : all) {
+    for (Report report : reports) {
       String message = report.assertion.message();
       if (report.assertion.outcome() == Outcome.BROKEN) {
-        broken.computeIfAbsent(message, unused -> new ArrayList<>()).add(report);
+        failures.computeIfAbsent(message, unused -> new ArrayList<>()).add(report);
       } else if (report.assertion.outcome() == Outcome.REACHED) {
         reached.put(message, Json.of(true));
       } else {
@@ -117,15 +117,15 @@ public final class AssertionsChecker implements Checker {
       }
     }
     FaultWindows faults = FaultWindows.of(history);
-    return new Judgement(
-            broken.values().stream().map(report -> finding(report, history, faults)).toList(),
+    return new CheckOutcome(
+            failures.values().stream().map(report -> finding(report, history, faults)).toList(),
             summary(reached),
-            lost.orElse(all.isEmpty() ? NO_ASSERTIONS : null))
+            lost.orElse(reports.isEmpty() ? NO_ASSERTIONS : null))
         .with(REACHED, new Json.Obj(reached))
-        .by(NAME, startNanos);
+        .toResult(NAME, startNanos);
   }
 
-  private static String whyLost(Assertion notice) {
+  private static String lostReportReason(Assertion notice) {
     return "%s%s %s%s"
         .formatted(
             MAY_BE_LOST,
@@ -166,7 +166,8 @@ public final class AssertionsChecker implements Checker {
     SortedMap<String, Boolean> reached = new TreeMap<>();
     if (result.checker().equals(NAME)
         && result.details().members().get(REACHED) instanceof Json.Obj(Map<String, Json> report)) {
-      report.forEach((message, was) -> reached.put(message, was.equals(Json.of(true))));
+      report.forEach(
+          (message, wasReached) -> reached.put(message, wasReached.equals(Json.of(true))));
     }
     return reached;
   }
@@ -191,66 +192,67 @@ public final class AssertionsChecker implements Checker {
    *
    * @param atNanos when it was reported, in nanoseconds since the start of the run
    */
-  public record Nearest(Nearness nearness, long atNanos) {}
+  public record BestGuidance(GuidanceValue nearness, long atNanos) {}
 
   /** Returns the best guidance value from any program, by message. */
-  public static SortedMap<String, Nearest> nearest(History history) {
-    SortedMap<String, Nearest> nearest = new TreeMap<>();
+  public static SortedMap<String, BestGuidance> bestGuidance(History history) {
+    SortedMap<String, BestGuidance> bestGuidance = new TreeMap<>();
     for (int i = 0; i < history.size(); i++) {
       long timeNanos = history.timeNanos(i);
       reportAt(history, i)
           .ifPresent(assertion ->
               assertion
-                  .nearness()
-                  .ifPresent(now ->
-                      nearest.merge(
+                  .guidanceValue()
+                  .ifPresent(guidance ->
+                      bestGuidance.merge(
                           assertion.message(),
-                          new Nearest(now, timeNanos),
+                          new BestGuidance(guidance, timeNanos),
                           (before, next) ->
                               before.nearness.compareTo(next.nearness) < 0 ? next : before)));
     }
-    return nearest;
+    return bestGuidance;
   }
 
   private static Map<String, Path> files(@Nullable Path logs) throws IOException {
     SortedMap<String, Path> files = new TreeMap<>();
-    for (Path node : LogFiles.in(logs, "*")) {
+    for (Path node : LogFiles.list(logs, "*")) {
       files.put(String.valueOf(node.getFileName()), node.resolve(AssertionReader.FILE));
     }
     return files;
   }
 
   private static String summary(Map<String, Json> reached) {
-    long never = reached.values().stream().filter(was -> was.equals(Json.of(false))).count();
+    long unreached =
+        reached.values().stream().filter(wasReached -> wasReached.equals(Json.of(false))).count();
     return "no assertion failed; %d of %d were reached"
-        .formatted(reached.size() - never, reached.size());
+        .formatted(reached.size() - unreached, reached.size());
   }
 
   /** Builds the finding for an assertion that failed on one or more nodes. */
-  private static Finding finding(List<Report> all, History history, FaultWindows faults) {
-    Report first = all.getFirst();
+  private static Finding finding(List<Report> reports, History history, FaultWindows faults) {
+    Report first = reports.getFirst();
     Assertion assertion = first.assertion;
     boolean isReached = assertion.type() == Assertion.Type.UNREACHABLE;
     String when =
         first.event < 0
             ? "at the end of the run"
-            : "at " + Times.moment(history.timeNanos(first.event));
-    Broken kind = isReached ? Broken.REACHED_UNREACHABLE : Broken.BROKEN_ASSERTION;
+            : "at " + Times.instant(history.timeNanos(first.event));
+    Failure kind = isReached ? Failure.REACHED_UNREACHABLE : Failure.BROKEN_ASSERTION;
     String claim =
         kind.headline("'%s' on %s %s".formatted(assertion.message(), assertion.node(), when));
     List<String> lines = new ArrayList<>();
-    if (!assertion.place().isEmpty()) {
-      lines.add("location: " + assertion.place());
+    if (!assertion.location().isEmpty()) {
+      lines.add("location: " + assertion.location());
     }
     if (!assertion.details().equals(Json.NULL)) {
       lines.add("details: " + JsonWriter.toString(assertion.details()));
     }
     if (first.event >= 0) {
-      lines.add("active faults: " + active(faults, first.event));
+      lines.add("active faults: " + describeActiveFaults(faults, first.event));
     }
-    if (all.size() > 1) {
+    if (reports.size() > 1) {
       lines.add(
-          all.stream()
+          reports.stream()
               .skip(1)
               .map(report -> report.assertion.node())
               .collect(Collectors.joining(", ", "later also on: ", "")));
@@ -260,17 +262,17 @@ public final class AssertionsChecker implements Checker {
             kind,
             claim,
             null,
-            all.stream().map(Report::event).filter(event -> event >= 0).toList(),
+            reports.stream().map(Report::event).filter(event -> event >= 0).toList(),
             lines)
         .with(
             About.NOTHING
                 .withWhich(assertion.message())
                 .withNodes(
-                    all.stream().map(report -> report.assertion.node()).toArray(String[]::new)))
+                    reports.stream().map(report -> report.assertion.node()).toArray(String[]::new)))
         .withImpossibleEvent(first.event < 0 ? null : first.event);
   }
 
-  private static String active(FaultWindows faults, int event) {
+  private static String describeActiveFaults(FaultWindows faults, int event) {
     String active =
         faults.windows().stream()
             .filter(fault ->

@@ -42,6 +42,6 @@ public final class AutomaticChecker implements Checker {
     return CombinedVerdict.of(
         Recogniser.recognise(recording.history()),
         budget,
-        (candidate, left) -> CombinedVerdict.checker(candidate).check(recording, left));
+        (candidate, remaining) -> CombinedVerdict.checker(candidate).check(recording, remaining));
   }
 }

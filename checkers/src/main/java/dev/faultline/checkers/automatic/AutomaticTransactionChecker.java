@@ -1,9 +1,9 @@
 package dev.faultline.checkers.automatic;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Judgement;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.recognition.Recogniser;
 import dev.faultline.checkers.transactions.TransactionChecker;
@@ -47,6 +47,7 @@ public final class AutomaticTransactionChecker implements Checker {
     long startNanos = System.nanoTime();
     return Recogniser.workloadOf(recording.history())
         .map(workload -> checkers.apply(workload).check(recording, budget))
-        .orElseGet(() -> new Judgement(List.of(), "", NO_TRANSACTIONS).by(name(), startNanos));
+        .orElseGet(
+            () -> new CheckOutcome(List.of(), "", NO_TRANSACTIONS).toResult(name(), startNanos));
   }
 }

@@ -37,7 +37,7 @@ public final class CombinedVerdict {
   public static final String CANDIDATES = "candidates";
 
   private static final String UNRECOGNISED = "automatic";
-  private static final Json.Obj NOTHING = new Json.Obj(Map.of());
+  private static final Json.Obj EMPTY_OBJECT = new Json.Obj(Map.of());
 
   /** The stored kinds of findings about a value that no client had written yet. */
   private static final List<String> UNWRITTEN_VALUES = List.of("garbage-read", "future-read");
@@ -50,25 +50,25 @@ public final class CombinedVerdict {
    * @param <E> the exception that reading the history may throw
    */
   @FunctionalInterface
-  public interface Judge<E extends Exception> {
+  public interface CandidateChecker<E extends Exception> {
 
-    CheckResult judge(Candidate candidate, Budget budget) throws E;
+    CheckResult check(Candidate candidate, Budget budget) throws E;
   }
 
   /**
-   * Runs {@code judge} on the candidates, strictest first, until the combined verdict is known.
+   * Runs {@code checker} on the candidates, strictest first, until the combined verdict is known.
    *
    * @param budget the total budget for all candidates
    */
   public static <E extends Exception> CheckResult of(
-      Recognition recognition, Budget budget, Judge<E> judge) throws E {
+      Recognition recognition, Budget budget, CandidateChecker<E> checker) throws E {
     if (recognition.candidates().isEmpty()) {
       return unrecognised(recognition);
     }
     long startNanos = System.nanoTime();
     List<CheckResult> refuted = new ArrayList<>();
     for (Candidate candidate : recognition.candidates()) {
-      CheckResult result = judge.judge(candidate, remaining(budget, startNanos));
+      CheckResult result = checker.check(candidate, remaining(budget, startNanos));
       if (!(result.verdict() instanceof Verdict.Invalid)) {
         return refuted.isEmpty()
             ? result
@@ -77,7 +77,7 @@ public final class CombinedVerdict {
       refuted.add(result);
     }
     if (recognition.isComplete()) {
-      return unlessPreloaded(recognition, refuted, remaining(budget, startNanos), judge);
+      return unlessPreloaded(recognition, refuted, remaining(budget, startNanos), checker);
     }
     String reason =
         "INVALID as %s, but the history does not show whether that is the intended model. %s"
@@ -95,14 +95,18 @@ public final class CombinedVerdict {
    * registers: a value that no client had written may have been there from the start.
    */
   private static <E extends Exception> CheckResult unlessPreloaded(
-      Recognition recognition, List<CheckResult> refuted, Budget budget, Judge<E> judge) throws E {
+      Recognition recognition,
+      List<CheckResult> refuted,
+      Budget budget,
+      CandidateChecker<E> checker)
+      throws E {
     CheckResult last = refuted.getLast();
     if (!recognition.names().getLast().startsWith("cas-register")
         || recognition.candidates().contains(Recogniser.PRELOADED_REGISTER)
         || !last.violations().stream().allMatch(each -> UNWRITTEN_VALUES.contains(each.kind()))) {
       return last;
     }
-    CheckResult preloaded = judge.judge(Recogniser.PRELOADED_REGISTER, budget);
+    CheckResult preloaded = checker.check(Recogniser.PRELOADED_REGISTER, budget);
     if (preloaded.verdict() instanceof Verdict.Invalid) {
       return preloaded;
     }
@@ -129,7 +133,7 @@ public final class CombinedVerdict {
     return switch (candidate) {
       case Candidate.Linearizable(String name, String unused) ->
           new LinearizabilityChecker(Models.named(name).orElseThrow());
-      case Candidate.Special(Checker own, String unused) -> own;
+      case Candidate.WithChecker(Checker checker, String unused) -> checker;
       case Candidate.Transactional(Workload workload, String unused) ->
           switch (workload) {
             case APPEND -> transactions(workload, ConsistencyModel.STRICT_SERIALIZABLE, showsOrder);
@@ -146,13 +150,13 @@ public final class CombinedVerdict {
 
   private static CheckResult unrecognised(Recognition recognition) {
     if (recognition.functions().isEmpty()) {
-      return unknown(UNRECOGNISED, "the history contains no client operations", NOTHING);
+      return unknown(UNRECOGNISED, "the history contains no client operations", EMPTY_OBJECT);
     }
     String reason =
         "no built-in model has the operations "
             + String.join(", ", recognition.functions())
             + " with these values";
-    return unknown(UNRECOGNISED, reason, NOTHING.with(CANDIDATES, NOTHING));
+    return unknown(UNRECOGNISED, reason, EMPTY_OBJECT.with(CANDIDATES, EMPTY_OBJECT));
   }
 
   /**
@@ -161,12 +165,17 @@ public final class CombinedVerdict {
    */
   private static CheckResult undecided(
       Recognition recognition, CheckResult refuted, Candidate allowed, CheckResult result) {
-    String demanding = recognition.candidates().getFirst().name();
+    String strictest = recognition.candidates().getFirst().name();
     String reason =
-        result.verdict() instanceof Verdict.Unknown(String why)
-            ? "INVALID as " + demanding + ", and undecided as " + allowed.name() + ": " + why
+        result.verdict() instanceof Verdict.Unknown(String unknownReason)
+            ? "INVALID as "
+                + strictest
+                + ", and undecided as "
+                + allowed.name()
+                + ": "
+                + unknownReason
             : "VALID as %s, INVALID as %s, and the history does not show which model is intended. %s"
-                .formatted(allowed.name(), demanding, refuted.summary());
+                .formatted(allowed.name(), strictest, refuted.summary());
     return undecided(recognition, refuted, reason);
   }
 

@@ -127,7 +127,7 @@ public record DeclaredGuarantee(String workload, List<String> models) {
     if (transactions.isPresent()
         && !consistencyModels().equals(TransactionOptions.standard().models())) {
       return Recognition.of(
-          new Candidate.Special(
+          new Candidate.WithChecker(
               new TransactionChecker(
                   transactions.get(),
                   new TransactionOptions(
@@ -144,7 +144,7 @@ public record DeclaredGuarantee(String workload, List<String> models) {
     // Only Maelstrom's eventually consistent workloads name a model. Jepsen's "set" or "queue"
     // does not identify the guarantee that the test expects.
     return all.candidates().stream()
-        .filter(each -> each instanceof Candidate.Special && each.name().equals(model))
+        .filter(each -> each instanceof Candidate.WithChecker && each.name().equals(model))
         .findFirst()
         .map(Recognition::of)
         .orElse(all);

@@ -28,8 +28,8 @@ public final class SpecialModels {
     String model = equals < 0 ? name : name.substring(0, equals);
     String parameter = equals < 0 ? "" : name.substring(equals + 1);
     return switch (model) {
-      case "kafka" -> KafkaChecker.with(parameter).map(Checker.class::cast);
-      case "broadcast", "g-set", "g-counter", EventualChecker.BOTH_WAYS ->
+      case "kafka" -> KafkaChecker.withSettings(parameter).map(Checker.class::cast);
+      case "broadcast", "g-set", "g-counter", EventualChecker.PN_COUNTER ->
           EventualChecker.of(model, parameter);
       default -> Optional.empty();
     };

@@ -2,11 +2,11 @@ package dev.faultline.checkers.commands;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Judgement;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.assertions.AssertionsChecker;
@@ -75,13 +75,13 @@ public final class CommandsChecker implements Checker {
   }
 
   /** Returns the error to record for a command that failed because the test is not set up. */
-  public static OperationError setupFailed(String why) {
-    return new OperationError(SETUP, why, false);
+  public static OperationError setupFailed(String reason) {
+    return new OperationError(SETUP, reason, false);
   }
 
   /** Returns the error to record for a command that should have run but did not. */
-  public static OperationError missed(String why) {
-    return new OperationError(MISSED, why, true);
+  public static OperationError missed(String reason) {
+    return new OperationError(MISSED, reason, true);
   }
 
   @Override
@@ -127,25 +127,25 @@ public final class CommandsChecker implements Checker {
         new RecordedHistories(recording.logDirectory(), wasStopped, budget);
     List<Finding> findings = new ArrayList<>(failed.values());
     findings.addAll(histories.findings());
-    String unknown = missed != null ? missed : histories.unknown().orElse(null);
-    return new Judgement(
+    String unknown = missed != null ? missed : histories.unknownReason().orElse(null);
+    return new CheckOutcome(
             findings,
             onlyHealth
-                ? Counted.of(succeeded, "health check") + " passed (there are no test commands)"
+                ? Plurals.of(succeeded, "health check") + " passed (there are no test commands)"
                 : summary(succeeded, commands.size(), histories.count()),
             setupError != null
                 ? setupError
                 : succeeded == 0 ? "no test command succeeded" : unknown)
         .with("succeeded", succeeded)
         .with("histories", histories.count())
-        .by(NAME, startNanos);
+        .toResult(NAME, startNanos);
   }
 
   private static String summary(int succeeded, int commands, int histories) {
     return "%s of %s succeeded%s"
         .formatted(
-            Counted.of(succeeded, "run"),
-            Counted.of(commands, "test command"),
+            Plurals.of(succeeded, "run"),
+            Plurals.of(commands, "test command"),
             switch (histories) {
               case 0 -> "";
               case 1 -> ", and the history that they recorded is valid";
@@ -157,7 +157,7 @@ public final class CommandsChecker implements Checker {
     return ("%s%s failed, but it started before setup_complete was reported at %s. To wait for"
             + " that, add 'x-faultline: {setup-complete: true}' to the Compose file, or make the"
             + " health check wait")
-        .formatted(SETUP_ERROR, history.f(event), Times.moment(history.timeNanos(setupComplete)));
+        .formatted(SETUP_ERROR, history.f(event), Times.instant(history.timeNanos(setupComplete)));
   }
 
   private static Finding failure(History history, int event, OperationError error) {
@@ -171,7 +171,7 @@ public final class CommandsChecker implements Checker {
                     .formatted(
                         command,
                         error.code().substring(EXIT.length()),
-                        Times.moment(history.timeNanos(event)))),
+                        Times.instant(history.timeNanos(event)))),
             null,
             List.of(event),
             lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()))

@@ -3,10 +3,10 @@ package dev.faultline.checkers.commands;
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Verdict;
-import dev.faultline.checkers.Witness;
 import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.history.ClientHistories;
 import dev.faultline.checkers.history.EventType;
@@ -52,8 +52,8 @@ final class RecordedHistories {
   private final Budget budget;
   private final List<Group> groups = new ArrayList<>();
   private final List<Finding> findings = new ArrayList<>();
-  private final List<String> unknown = new ArrayList<>();
-  private final List<Path> empty = new ArrayList<>();
+  private final List<String> unknownReasons = new ArrayList<>();
+  private final List<Path> emptyFiles = new ArrayList<>();
   private final boolean wasStopped;
 
   /**
@@ -65,8 +65,8 @@ final class RecordedHistories {
     this.budget = budget;
     this.wasStopped = wasStopped;
     try {
-      for (Path program : LogFiles.in(logs, "*")) {
-        for (Path file : LogFiles.in(program.resolve(CommandsChecker.HISTORIES), "*")) {
+      for (Path program : LogFiles.list(logs, "*")) {
+        for (Path file : LogFiles.list(program.resolve(CommandsChecker.HISTORIES), "*")) {
           add(file);
         }
       }
@@ -74,10 +74,11 @@ final class RecordedHistories {
         check(group);
       }
     } catch (IOException e) {
-      unknown.addFirst("a history that a test command recorded cannot be read: " + e.getMessage());
+      unknownReasons.addFirst(
+          "a history that a test command recorded cannot be read: " + e.getMessage());
     }
-    if (groups.isEmpty() && !empty.isEmpty()) {
-      unknown.add("the histories that test commands recorded are empty");
+    if (groups.isEmpty() && !emptyFiles.isEmpty()) {
+      unknownReasons.add("the histories that test commands recorded are empty");
     }
   }
 
@@ -90,13 +91,13 @@ final class RecordedHistories {
   }
 
   /** Returns why a history has no verdict. */
-  Optional<String> unknown() {
-    return unknown.stream().findFirst();
+  Optional<String> unknownReason() {
+    return unknownReasons.stream().findFirst();
   }
 
   private void add(Path file) throws IOException {
     if (Files.size(file) == 0) {
-      empty.add(file);
+      emptyFiles.add(file);
       return;
     }
     History history = HistoryImport.read(file, Optional.empty());
@@ -147,12 +148,12 @@ final class RecordedHistories {
     int others = group.files.size() - 1;
     String name =
         group.files.firstKey().getFileName()
-            + (others == 0 ? "" : " and " + Counted.of(others, "other file"));
+            + (others == 0 ? "" : " and " + Plurals.of(others, "other file"));
     History history =
         others == 0 ? group.files.firstEntry().getValue() : ClientHistories.merge(group.files);
     CheckResult result = check(history);
     if (result.verdict() instanceof Verdict.Unknown(String reason)) {
-      unknown.add(name + ": " + reason);
+      unknownReasons.add(name + ": " + reason);
     } else if (result.verdict() instanceof Verdict.Invalid) {
       Finding first =
           result.violations().stream()
@@ -166,12 +167,12 @@ final class RecordedHistories {
                       About.NOTHING,
                       List.of(),
                       List.of()));
-      doubt(group, history, first)
+      ambiguity(group, history, first)
           .ifPresentOrElse(
-              why ->
-                  unknown.add(
+              ambiguity ->
+                  unknownReasons.add(
                       "%s: %s (otherwise the result would be: %s)"
-                          .formatted(name, why, first.claim())),
+                          .formatted(name, ambiguity, first.claim())),
               () -> findings.add(finding(others == 0 ? name + ": " : "", history, first)));
     }
   }
@@ -183,11 +184,11 @@ final class RecordedHistories {
   }
 
   /** Returns why {@code violation} may be an artifact of how the files were recorded. */
-  private Optional<String> doubt(Group group, History history, Finding violation) {
+  private Optional<String> ambiguity(Group group, History history, Finding violation) {
     Collection<History> parts = group.files.values();
     boolean isMerged = parts.size() > 1;
     if (wasStopped
-        && (!empty.isEmpty() || (isMerged && parts.stream().anyMatch(History::isCutOff)))) {
+        && (!emptyFiles.isEmpty() || (isMerged && parts.stream().anyMatch(History::isCutOff)))) {
       return Optional.of(
           "a stopped command left an empty or truncated history, so writes may be missing; flush each event");
     }
@@ -249,7 +250,7 @@ final class RecordedHistories {
   }
 
   private static String describe(History history, int invocation, Finding violation) {
-    Witness witness = new Witness(history);
+    FindingFactory findingFactory = new FindingFactory(history);
     int last = Math.max(invocation, history.counterpart(invocation));
     boolean isOk = history.type(last) == EventType.OK;
     boolean isKnown = isOk || history.type(last) == EventType.FAIL;
@@ -258,10 +259,10 @@ final class RecordedHistories {
         isOk && (argument instanceof Json.Null || !argument.equals(history.value(last)));
     return "%s – %s %s: %s%s%s %s%s"
         .formatted(
-            witness.at(invocation),
-            isKnown ? witness.at(last) : "?",
-            witness.client(invocation),
-            (history.f(invocation) + " " + witness.key(invocation)).strip(),
+            findingFactory.timeOf(invocation),
+            isKnown ? findingFactory.timeOf(last) : "?",
+            findingFactory.client(invocation),
+            (history.f(invocation) + " " + findingFactory.key(invocation)).strip(),
             argument instanceof Json.Null ? "" : " " + abbreviate(argument),
             hasResult ? " → " + abbreviate(history.value(last)) : "",
             isOk ? "ok" : isKnown ? "failed" : "unknown",

@@ -1,10 +1,10 @@
 package dev.faultline.checkers.coordination;
 
 import dev.faultline.checkers.About;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Times;
-import dev.faultline.checkers.Witness;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
@@ -42,7 +42,7 @@ final class BlockedNodes {
   /** The final attempts on one resource. */
   private static final class Attempts {
     /** The completion of the last successful attempt, or -1. */
-    int success = -1;
+    int lastSuccess = -1;
 
     /** The refusals since the resource was last, or may last have been, in use; by node. */
     final Map<String, List<Integer>> refusals = new LinkedHashMap<>();
@@ -52,37 +52,40 @@ final class BlockedNodes {
 
   private BlockedNodes() {}
 
-  static List<Finding> find(History history, Vocabulary words) {
+  static List<Finding> find(History history, LockFunctions functions) {
     List<Phase> phases = FaultWindows.of(history).phases();
     if (!history.hasTimes()
         || phases.stream().noneMatch(each -> each.name().equals(Phase.RECOVERED))) {
       return List.of();
     }
-    int begin = history.size();
+    int finalPhaseEvent = history.size();
     int lastElection = 0; // A new leader of the cluster restarts all leases.
     for (Phase phase : phases) {
-      begin = phase.name().equals(Phase.FINAL) ? phase.event() : begin;
+      finalPhaseEvent = phase.name().equals(Phase.FINAL) ? phase.event() : finalPhaseEvent;
       lastElection = phase.name().equals("leader") ? phase.event() : lastElection;
     }
-    Witness witness = new Witness(history);
+    FindingFactory findingFactory = new FindingFactory(history);
     Map<String, Attempts> resources = new LinkedHashMap<>();
     long leaseNanos = 0;
     for (int i = 0; i < history.size(); i++) {
-      if (history.f(i).equals(Vocabulary.GRANT)
+      if (history.f(i).equals(LockFunctions.GRANT)
           && history.value(i) instanceof Json.Int(long seconds)) {
         leaseNanos = Math.max(leaseNanos, TimeUnit.SECONDS.toNanos(seconds));
       }
       String node = history.node(i);
-      if (i > begin
+      if (i > finalPhaseEvent
           && node != null
           && history.type(i) != EventType.INVOKE
           && history.process(i) >= 0) {
-        Attempts attempts = resources.computeIfAbsent(witness.key(i), unused -> new Attempts());
+        Attempts attempts =
+            resources.computeIfAbsent(findingFactory.key(i), unused -> new Attempts());
         boolean acquires =
-            history.f(i).equals(words.acquire()) || history.f(i).equals(Vocabulary.TAKE_OVER);
-        boolean uses = history.f(i).equals(words.write()) || history.f(i).equals(words.release());
+            history.f(i).equals(functions.acquire())
+                || history.f(i).equals(LockFunctions.TAKE_OVER);
+        boolean uses =
+            history.f(i).equals(functions.write()) || history.f(i).equals(functions.release());
         if (acquires && history.type(i) == EventType.OK) {
-          attempts.success = i;
+          attempts.lastSuccess = i;
           attempts.grantingNodes.add(node);
         }
         if (uses || (acquires && history.type(i) != EventType.FAIL)) {
@@ -97,25 +100,25 @@ final class BlockedNodes {
     resources.forEach((key, attempts) -> {
       attempts.refusals.forEach((node, refusals) -> {
         long nanos = history.timeNanos(refusals.getLast()) - history.timeNanos(refusals.getFirst());
-        if (attempts.success >= 0
+        if (attempts.lastSuccess >= 0
             && !attempts.grantingNodes.contains(node)
             && refusals.size() >= MIN_REFUSALS
             && nanos > limitNanos) {
           String claim =
               "%s through %s failed in %s after the cluster had recovered, although %s had granted it at %s and no client held it"
                   .formatted(
-                      Counted.of(refusals.size(), "attempt"),
+                      Plurals.of(refusals.size(), "attempt"),
                       node,
-                      Times.span(nanos),
+                      Times.duration(nanos),
                       attempts.grantingNodes.getLast(),
-                      Times.moment(history.timeNanos(attempts.success)));
+                      Times.instant(history.timeNanos(attempts.lastSuccess)));
           findings.add(
-              witness
+              findingFactory
                   .violation(
                       CoordinationAnomaly.BLOCKED_NODE,
                       key,
                       claim,
-                      attempts.success,
+                      attempts.lastSuccess,
                       refusals.getFirst(),
                       refusals.getLast())
                   .with(About.NOTHING.withNodes(node)));
@@ -129,7 +132,7 @@ final class BlockedNodes {
     OperationError error = history.error(event);
     long waitedNanos = history.timeNanos(event) - history.timeNanos(history.counterpart(event));
     return error != null
-        && (error.code().equals(Vocabulary.TAKEN)
-            || (error.code().equals(Vocabulary.GAVE_UP) && waitedNanos >= MIN_WAIT_NANOS));
+        && (error.code().equals(LockFunctions.TAKEN)
+            || (error.code().equals(LockFunctions.GAVE_UP) && waitedNanos >= MIN_WAIT_NANOS));
   }
 }

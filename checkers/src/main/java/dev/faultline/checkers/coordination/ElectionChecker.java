@@ -1,14 +1,14 @@
 package dev.faultline.checkers.coordination;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Judgement;
+import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
-import dev.faultline.checkers.Witness;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
@@ -47,53 +47,58 @@ public final class ElectionChecker implements Checker {
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     History history = recording.history();
-    HoldReader read = new HoldReader(history, Vocabulary.ELECTION);
-    ProclamationChecker words = ProclamationChecker.read(history);
+    LockHoldReader holdReader = new LockHoldReader(history, LockFunctions.ELECTION);
+    ProclamationChecker proclamations = ProclamationChecker.read(history);
     List<Finding> findings =
-        new ArrayList<>(LockChecker.violations(history, read, Vocabulary.ELECTION));
-    findings.addAll(words.findings);
-    findings.addAll(vacancies(history, read));
+        new ArrayList<>(LockChecker.violations(history, holdReader, LockFunctions.ELECTION));
+    findings.addAll(proclamations.findings);
+    findings.addAll(findMissedLeaders(history, holdReader));
     findings.sort(Comparator.comparing(finding -> finding.events().getLast()));
-    long led = read.holds.values().stream().mapToLong(List::size).sum();
-    String missing = history.hasTimes() ? succession(history) : LockChecker.NO_TIMES;
-    return new Judgement(
+    long leaderCount = holdReader.holds.values().stream().mapToLong(List::size).sum();
+    String unknownReason = history.hasTimes() ? takeoverProblem(history) : LockChecker.NO_TIMES;
+    return new CheckOutcome(
             findings,
             "%s held office one at a time, and none of %s was stale"
                 .formatted(
-                    Counted.of(led, "leader"), Counted.of(words.observations, "observation")),
-            led == 0 ? "no leader was ever elected" : missing)
-        .with("leaders", led)
-        .with("observations", words.observations)
-        .by(NAME, startNanos);
+                    Plurals.of(leaderCount, "leader"),
+                    Plurals.of(proclamations.observations, "observation")),
+            leaderCount == 0 ? "no leader was ever elected" : unknownReason)
+        .with("leaders", leaderCount)
+        .with("observations", proclamations.observations)
+        .toResult(NAME, startNanos);
   }
 
   /** Finds observations that saw no leader although one held office throughout the operation. */
-  private static List<Finding> vacancies(History history, HoldReader read) {
-    Witness witness = new Witness(history);
-    LockExplainer explainer = new LockExplainer(witness, Vocabulary.ELECTION);
+  private static List<Finding> findMissedLeaders(History history, LockHoldReader holdReader) {
+    FindingFactory findingFactory = new FindingFactory(history);
+    LockExplainer explainer = new LockExplainer(findingFactory, LockFunctions.ELECTION);
     // The terms of office in each election, keyed by the completion of the winning campaign.
-    Map<String, NavigableMap<Integer, Hold>> terms = new HashMap<>();
-    read.holds.forEach((key, all) ->
+    Map<String, NavigableMap<Integer, LockHold>> terms = new HashMap<>();
+    holdReader.holds.forEach((key, all) ->
         all.forEach(hold ->
-            terms.computeIfAbsent(key, unused -> new TreeMap<>()).put(hold.acquired(), hold)));
+            terms
+                .computeIfAbsent(key, unused -> new TreeMap<>())
+                .put(hold.acquireCompletion(), hold)));
     List<Finding> findings = new ArrayList<>();
     for (int i = 0; i < history.size() && history.hasTimes(); i++) {
       if (history.type(i) == EventType.OK
-          && history.f(i).equals(Vocabulary.OBSERVE)
+          && history.f(i).equals(LockFunctions.OBSERVE)
           && history.value(i).equals(Json.NULL)) {
-        Map.Entry<Integer, Hold> last =
-            terms.getOrDefault(witness.key(i), new TreeMap<>()).lowerEntry(history.counterpart(i));
+        Map.Entry<Integer, LockHold> last =
+            terms
+                .getOrDefault(findingFactory.key(i), new TreeMap<>())
+                .lowerEntry(history.counterpart(i));
         if (last != null && lastsUntil(history, last.getValue(), i)) {
-          findings.add(explainer.vacancy(witness.key(i), last.getValue(), i));
+          findings.add(explainer.missedLeader(findingFactory.key(i), last.getValue(), i));
         }
       }
     }
     return findings;
   }
 
-  private static boolean lastsUntil(History history, Hold hold, int event) {
+  private static boolean lastsUntil(History history, LockHold hold, int event) {
     return hold.leasedUntilNanos() > history.timeNanos(event)
-        && (hold.released() == Hold.NONE || hold.released() > event);
+        && (hold.releaseInvocation() == LockHold.NONE || hold.releaseInvocation() > event);
   }
 
   /**
@@ -102,9 +107,9 @@ public final class ElectionChecker implements Checker {
    * null. etcd guarantees only a minimum lease duration, so a longer wait is inconclusive rather
    * than a violation.
    */
-  private static @Nullable String succession(History history) {
-    Witness witness = new Witness(history);
-    Set<String> followed = new HashSet<>();
+  private static @Nullable String takeoverProblem(History history) {
+    FindingFactory findingFactory = new FindingFactory(history);
+    Set<String> takenOver = new HashSet<>();
     // A candidate that gave up cleanly got a response, so the cluster was available. Its
     // availability before the first response is unknown.
     Map<String, List<Integer>> gaveUp = new LinkedHashMap<>();
@@ -113,30 +118,30 @@ public final class ElectionChecker implements Checker {
       if (history.type(i) == EventType.INVOKE || history.process(i) == Event.NEMESIS) {
         continue;
       }
-      if (history.f(i).equals(Vocabulary.GRANT)
+      if (history.f(i).equals(LockFunctions.GRANT)
           && history.value(i) instanceof Json.Int(long seconds)) {
         longestLeaseNanos = Math.max(longestLeaseNanos, TimeUnit.SECONDS.toNanos(seconds));
       }
-      if (history.f(i).equals(Vocabulary.TAKE_OVER)) {
+      if (history.f(i).equals(LockFunctions.TAKE_OVER)) {
         OperationError error = history.error(i);
         if (history.type(i) == EventType.OK) {
-          followed.add(witness.key(i));
-        } else if (error != null && error.code().equals(Vocabulary.GAVE_UP)) {
-          gaveUp.computeIfAbsent(witness.key(i), unused -> new ArrayList<>()).add(i);
+          takenOver.add(findingFactory.key(i));
+        } else if (error != null && error.code().equals(LockFunctions.GAVE_UP)) {
+          gaveUp.computeIfAbsent(findingFactory.key(i), unused -> new ArrayList<>()).add(i);
         }
       }
     }
-    gaveUp.keySet().removeAll(followed);
-    for (Map.Entry<String, List<Integer>> answers : gaveUp.entrySet()) {
-      long begin = history.timeNanos(answers.getValue().getFirst());
-      long nanos = history.timeNanos(answers.getValue().getLast()) - begin;
+    gaveUp.keySet().removeAll(takenOver);
+    for (Map.Entry<String, List<Integer>> withdrawals : gaveUp.entrySet()) {
+      long begin = history.timeNanos(withdrawals.getValue().getFirst());
+      long nanos = history.timeNanos(withdrawals.getValue().getLast()) - begin;
       if (nanos > longestLeaseNanos + BlockedNodes.GRACE_NANOS) {
         return "%sno candidate could replace the last leader for %s after %s, although all faults were healed and its lease is %s; this is inconclusive because each new cluster leader restarts the lease"
             .formatted(
-                answers.getKey().isEmpty() ? "" : answers.getKey() + ": ",
-                Times.span(nanos),
-                Times.moment(begin),
-                Times.span(longestLeaseNanos));
+                withdrawals.getKey().isEmpty() ? "" : withdrawals.getKey() + ": ",
+                Times.duration(nanos),
+                Times.instant(begin),
+                Times.duration(longestLeaseNanos));
       }
     }
     return null;

@@ -1,13 +1,13 @@
 package dev.faultline.checkers.coordination;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Judgement;
+import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
-import dev.faultline.checkers.Witness;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
@@ -37,29 +37,29 @@ public final class FencingChecker implements Checker {
   @Override
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
-    var reading = new Reading(recording.history());
-    reading.findings.addAll(BlockedNodes.find(recording.history(), Vocabulary.FENCED_LOCK));
-    String missing = reading.writes == 0 ? "no fenced write ever succeeded" : null;
+    var analysis = new Analysis(recording.history());
+    analysis.findings.addAll(BlockedNodes.find(recording.history(), LockFunctions.FENCED_LOCK));
+    String unknownReason = analysis.writes == 0 ? "no fenced write ever succeeded" : null;
     String claim =
         "%s increased from holder to holder, and none of %s followed a write with a greater token; %s refused"
             .formatted(
-                Counted.of(reading.tokens, "token"),
-                Counted.of(reading.writes, "write"),
-                Counted.of(reading.refused, "was", "were"));
-    return new Judgement(
-            reading.findings, claim, reading.tokens == 0 ? LockChecker.NEVER_HELD : missing)
-        .with("tokens", reading.tokens)
-        .with("writes", reading.writes)
-        .with("refused", reading.refused)
-        .by(NAME, startNanos);
+                Plurals.of(analysis.tokens, "token"),
+                Plurals.of(analysis.writes, "write"),
+                Plurals.of(analysis.refused, "was", "were"));
+    return new CheckOutcome(
+            analysis.findings, claim, analysis.tokens == 0 ? LockChecker.NEVER_HELD : unknownReason)
+        .with("tokens", analysis.tokens)
+        .with("writes", analysis.writes)
+        .with("refused", analysis.refused)
+        .toResult(NAME, startNanos);
   }
 
-  private static final class Reading {
+  private static final class Analysis {
 
     private final History history;
-    private final Witness witness;
-    private final Ascent<Long> tokensOfLocks;
-    private final Ascent<Long> accesses;
+    private final FindingFactory findingFactory;
+    private final MonotonicityCheck<Long> tokensOfLocks;
+    private final MonotonicityCheck<Long> accesses;
 
     /** The index of the first completion that returned each token, by lock and token. */
     private final Map<Map.Entry<String, Json>, Integer> grants = new HashMap<>();
@@ -69,25 +69,29 @@ public final class FencingChecker implements Checker {
     private long writes;
     private long refused;
 
-    Reading(History history) {
+    Analysis(History history) {
       this.history = history;
-      this.witness = new Witness(history);
-      tokensOfLocks = new Ascent<>(witness, CoordinationAnomaly.STALE_TOKEN, true, this::did);
-      accesses = new Ascent<>(witness, CoordinationAnomaly.STALE_ACCESS, false, this::did);
+      this.findingFactory = new FindingFactory(history);
+      tokensOfLocks =
+          new MonotonicityCheck<>(
+              findingFactory, CoordinationAnomaly.STALE_TOKEN, true, this::describe);
+      accesses =
+          new MonotonicityCheck<>(
+              findingFactory, CoordinationAnomaly.STALE_ACCESS, false, this::describe);
       for (int i = 0; i < history.size(); i++) {
         if (history.process(i) != Event.NEMESIS) {
-          see(i, history.f(i));
+          accept(i, history.f(i));
         }
       }
     }
 
-    private void see(int event, String f) {
-      if (f.equals(Vocabulary.FENCED_LOCK.acquire()) && recordToken(event, tokensOfLocks)) {
+    private void accept(int event, String f) {
+      if (f.equals(LockFunctions.FENCED_LOCK.acquire()) && recordToken(event, tokensOfLocks)) {
         tokens++;
-        twins(event);
-      } else if (f.equals(Vocabulary.READ)) {
+        checkDuplicateToken(event);
+      } else if (f.equals(LockFunctions.READ)) {
         boolean unused = recordToken(event, accesses);
-      } else if (f.equals(Vocabulary.FENCED_LOCK.write())) {
+      } else if (f.equals(LockFunctions.FENCED_LOCK.write())) {
         writes += recordToken(event, accesses) ? 1 : 0;
         OperationError error = history.error(event);
         refused += error != null && error.code().equals(REFUSED) ? 1 : 0;
@@ -98,39 +102,39 @@ public final class FencingChecker implements Checker {
      * Detects one token issued to two concurrent acquisitions. The monotonicity check finds all
      * other duplicates.
      */
-    private void twins(int event) {
+    private void checkDuplicateToken(int event) {
       Integer other =
-          grants.putIfAbsent(Map.entry(witness.key(event), history.value(event)), event);
+          grants.putIfAbsent(Map.entry(findingFactory.key(event), history.value(event)), event);
       if (other != null && other > history.counterpart(event)) {
-        findings.add(tokensOfLocks.fall(other, event));
+        findings.add(tokensOfLocks.violation(other, event));
       }
     }
 
     /**
-     * Passes {@code event} to {@code ascent}, and returns whether it is a successful completion
-     * with a token.
+     * Passes {@code event} to {@code check}, and returns whether it is a successful completion with
+     * a token.
      */
-    private boolean recordToken(int event, Ascent<Long> ascent) {
+    private boolean recordToken(int event, MonotonicityCheck<Long> check) {
       if (history.type(event) == EventType.INVOKE) {
-        ascent.invoked(event);
+        check.onInvocation(event);
       }
       if (history.type(event) != EventType.OK) {
         return false;
       }
       long token = history.value(event) instanceof Json.Int(long number) ? number : 0;
-      ascent.completed(event, token).ifPresent(findings::add);
+      check.onCompletion(event, token).ifPresent(findings::add);
       return history.value(event) instanceof Json.Int;
     }
 
-    private String did(int event) {
+    private String describe(int event) {
       String token =
           history.value(event) instanceof Json.Int(long number) ? "token " + number : "nothing";
       String f = history.f(event);
-      String deed =
-          f.equals(Vocabulary.READ)
+      String verb =
+          f.equals(LockFunctions.READ)
               ? " read "
-              : f.equals(Vocabulary.FENCED_LOCK.acquire()) ? " received " : " wrote with ";
-      return witness.client(event) + deed + token;
+              : f.equals(LockFunctions.FENCED_LOCK.acquire()) ? " received " : " wrote with ";
+      return findingFactory.client(event) + verb + token;
     }
   }
 }

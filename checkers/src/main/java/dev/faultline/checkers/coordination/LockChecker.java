@@ -1,13 +1,13 @@
 package dev.faultline.checkers.coordination;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Judgement;
+import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
-import dev.faultline.checkers.Witness;
 import dev.faultline.checkers.history.History;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,27 +37,29 @@ public final class LockChecker implements Checker {
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     History history = recording.history();
-    HoldReader read = new HoldReader(history, Vocabulary.LOCK);
-    List<Finding> findings = violations(history, read, Vocabulary.LOCK);
-    long held = read.holds.values().stream().mapToLong(List::size).sum();
+    LockHoldReader holdReader = new LockHoldReader(history, LockFunctions.LOCK);
+    List<Finding> findings = violations(history, holdReader, LockFunctions.LOCK);
+    long holdCount = holdReader.holds.values().stream().mapToLong(List::size).sum();
     String claim =
         "%s held %s, never by two clients at once"
             .formatted(
-                Counted.of(read.holds.size(), "lock was", "locks were"), Counted.of(held, "time"));
-    return new Judgement(findings, claim, held == 0 ? NEVER_HELD : missing(history, read))
-        .with("locks", read.holds.size())
-        .with("holds", held)
-        .by(NAME, startNanos);
+                Plurals.of(holdReader.holds.size(), "lock was", "locks were"),
+                Plurals.of(holdCount, "time"));
+    return new CheckOutcome(
+            findings, claim, holdCount == 0 ? NEVER_HELD : unknownReason(history, holdReader))
+        .with("locks", holdReader.holds.size())
+        .with("holds", holdCount)
+        .toResult(NAME, startNanos);
   }
 
-  private static @Nullable String missing(History history, HoldReader read) {
+  private static @Nullable String unknownReason(History history, LockHoldReader holdReader) {
     if (!history.hasTimes()) {
       return NO_TIMES;
     }
     boolean isKnown =
-        read.holds.values().stream()
+        holdReader.holds.values().stream()
             .flatMap(List::stream)
-            .anyMatch(hold -> hold.renewal() != Hold.NONE || !hold.writes().isEmpty());
+            .anyMatch(hold -> hold.renewal() != LockHold.NONE || !hold.writes().isEmpty());
     return isKnown
         ? null
         : "no lock holder had a lease or wrote anything, so any lock may have expired";
@@ -67,18 +69,20 @@ public final class LockChecker implements Checker {
    * Returns the first mutual exclusion violation of each lock and the first early lease expiry, and
    * the {@link BlockedNodes}, in history order.
    */
-  static List<Finding> violations(History history, HoldReader read, Vocabulary words) {
-    LockExplainer explainer = new LockExplainer(new Witness(history), words);
+  static List<Finding> violations(
+      History history, LockHoldReader holdReader, LockFunctions functions) {
+    LockExplainer explainer = new LockExplainer(new FindingFactory(history), functions);
     List<Finding> findings = new ArrayList<>();
     boolean isTimed = history.hasTimes();
-    read.holds.forEach((key, holds) ->
+    holdReader.holds.forEach((key, holds) ->
         Overlap.earliest(history, isTimed ? holds : List.of())
             .map(overlap -> explainer.overlap(key, overlap))
             .or(() ->
-                Overlap.atOneRevision(history, holds).map(twins -> explainer.twins(key, twins)))
+                Overlap.atSameRevision(history, holds)
+                    .map(pair -> explainer.sameRevision(key, pair)))
             .ifPresent(findings::add));
-    read.losses.stream().limit(isTimed ? 1 : 0).forEach(findings::add);
-    findings.addAll(BlockedNodes.find(history, words));
+    holdReader.earlyExpiries.stream().limit(isTimed ? 1 : 0).forEach(findings::add);
+    findings.addAll(BlockedNodes.find(history, functions));
     findings.sort(Comparator.comparing(finding -> finding.events().getLast()));
     return findings;
   }

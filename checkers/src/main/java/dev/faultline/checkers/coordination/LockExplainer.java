@@ -1,8 +1,8 @@
 package dev.faultline.checkers.coordination;
 
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.Times;
-import dev.faultline.checkers.Witness;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.JsonWriter;
 
@@ -10,104 +10,117 @@ import dev.faultline.checkers.json.JsonWriter;
  * Builds the findings for lock and election violations: their descriptions and the operations that
  * prove them.
  */
-record LockExplainer(Witness witness, Vocabulary words) {
+record LockExplainer(FindingFactory findingFactory, LockFunctions functions) {
 
-  private boolean isOffice() {
-    return words.equals(Vocabulary.ELECTION);
+  private boolean isElection() {
+    return functions.equals(LockFunctions.ELECTION);
   }
 
   Finding overlap(String key, Overlap overlap) {
-    Hold first = overlap.first();
-    Hold second = overlap.second();
-    int late = overtaken(overlap);
+    LockHold first = overlap.first();
+    LockHold second = overlap.second();
+    int lateWrite = firstLateWrite(overlap);
     String claim =
         "%s %s at %s, %s"
             .formatted(
-                witness.client(second.acquired()),
-                isOffice() ? "was elected" : "acquired the lock",
-                witness.at(second.acquired()),
-                late < 0 ? hadIt(first, second) : wentOn(first, late));
-    return witness.violation(
+                findingFactory.client(second.acquireCompletion()),
+                isElection() ? "was elected" : "acquired the lock",
+                findingFactory.timeOf(second.acquireCompletion()),
+                lateWrite < 0
+                    ? describeCurrentHolder(first, second)
+                    : describeLateWrite(first, lateWrite));
+    return findingFactory.violation(
         CoordinationAnomaly.TWO_HOLDERS,
         key,
         claim,
-        first.asked(),
+        first.acquireInvocation(),
         first.renewal(),
-        second.asked(),
-        late);
+        second.acquireInvocation(),
+        lateWrite);
   }
 
-  private String wentOn(Hold first, int write) {
+  private String describeLateWrite(LockHold first, int write) {
     return "but %s, which %s at %s, %s at %s as if it still %s%s"
         .formatted(
-            witness.client(write),
-            isOffice() ? "was elected" : "acquired it",
-            witness.at(first.acquired()),
-            isOffice() ? "proclaimed a value" : "wrote",
-            witness.at(write),
-            isOffice() ? "were the leader" : "held the lock",
-            lease(first, "; its lease of %s was last renewed at %s"));
+            findingFactory.client(write),
+            isElection() ? "was elected" : "acquired it",
+            findingFactory.timeOf(first.acquireCompletion()),
+            isElection() ? "proclaimed a value" : "wrote",
+            findingFactory.timeOf(write),
+            isElection() ? "were the leader" : "held the lock",
+            describeLease(first, "; its lease of %s was last renewed at %s"));
   }
 
-  private String hadIt(Hold first, Hold second) {
-    String holder = witness.client(first.acquired());
-    if (holder.equals(witness.client(second.acquired()))) {
+  private String describeCurrentHolder(LockHold first, LockHold second) {
+    String holder = findingFactory.client(first.acquireCompletion());
+    if (holder.equals(findingFactory.client(second.acquireCompletion()))) {
       return "although it had not released what it acquired at %s%s"
           .formatted(
-              witness.at(first.acquired()),
-              lease(first, ", and had renewed its lease of %s at %s"));
+              findingFactory.timeOf(first.acquireCompletion()),
+              describeLease(first, ", and had renewed its lease of %s at %s"));
     }
     return "while %s had %s since %s%s"
         .formatted(
             holder,
-            isOffice() ? "led" : "held it",
-            witness.at(first.acquired()),
-            lease(first, " and had renewed its lease of %s at %s"));
+            isElection() ? "led" : "held it",
+            findingFactory.timeOf(first.acquireCompletion()),
+            describeLease(first, " and had renewed its lease of %s at %s"));
   }
 
   /**
    * Returns the first write that began after the writer's lease could have expired and another
    * process had acquired the lock, or -1 if there is none.
    */
-  private int overtaken(Overlap overlap) {
-    History history = witness.history();
-    long over =
+  private int firstLateWrite(Overlap overlap) {
+    History history = findingFactory.history();
+    long lostLockNanos =
         Math.max(
-            history.timeNanos(overlap.second().acquired()), overlap.first().leasedUntilNanos());
+            history.timeNanos(overlap.second().acquireCompletion()),
+            overlap.first().leasedUntilNanos());
     return overlap.first().writes().stream()
-        .filter(write -> history.timeNanos(write) > over)
+        .filter(write -> history.timeNanos(write) > lostLockNanos)
         .findFirst()
         .orElse(-1);
   }
 
-  Finding twins(String key, Overlap twins) {
+  Finding sameRevision(String key, Overlap overlap) {
     String claim =
         "%s and %s both %s at revision %s"
             .formatted(
-                witness.client(twins.first().acquired()),
-                witness.client(twins.second().acquired()),
-                isOffice() ? "led" : "held the lock",
-                JsonWriter.toString(witness.history().value(twins.second().acquired())));
-    return witness.violation(
-        CoordinationAnomaly.TWO_HOLDERS, key, claim, twins.first().asked(), twins.second().asked());
+                findingFactory.client(overlap.first().acquireCompletion()),
+                findingFactory.client(overlap.second().acquireCompletion()),
+                isElection() ? "led" : "held the lock",
+                JsonWriter.toString(
+                    findingFactory.history().value(overlap.second().acquireCompletion())));
+    return findingFactory.violation(
+        CoordinationAnomaly.TWO_HOLDERS,
+        key,
+        claim,
+        overlap.first().acquireInvocation(),
+        overlap.second().acquireInvocation());
   }
 
-  Finding vacancy(String key, Hold leader, int event) {
+  Finding missedLeader(String key, LockHold leader, int event) {
     String claim =
         "%s saw no leader at %s, although %s was elected at %s%s"
             .formatted(
-                witness.client(event),
-                witness.at(event),
-                witness.client(leader.acquired()),
-                witness.at(leader.acquired()),
-                lease(leader, " and renewed its lease of %s at %s"));
-    return witness.violation(
-        CoordinationAnomaly.MISSED_LEADER, key, claim, leader.asked(), leader.renewal(), event);
+                findingFactory.client(event),
+                findingFactory.timeOf(event),
+                findingFactory.client(leader.acquireCompletion()),
+                findingFactory.timeOf(leader.acquireCompletion()),
+                describeLease(leader, " and renewed its lease of %s at %s"));
+    return findingFactory.violation(
+        CoordinationAnomaly.MISSED_LEADER,
+        key,
+        claim,
+        leader.acquireInvocation(),
+        leader.renewal(),
+        event);
   }
 
-  private String lease(Hold hold, String text) {
-    return hold.renewal() == Hold.NONE
+  private String describeLease(LockHold hold, String format) {
+    return hold.renewal() == LockHold.NONE
         ? ""
-        : text.formatted(Times.span(hold.ttlNanos()), witness.at(hold.renewal()));
+        : format.formatted(Times.duration(hold.ttlNanos()), findingFactory.timeOf(hold.renewal()));
   }
 }

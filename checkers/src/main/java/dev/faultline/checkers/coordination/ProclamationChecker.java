@@ -1,7 +1,7 @@
 package dev.faultline.checkers.coordination;
 
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Witness;
+import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
@@ -26,13 +26,13 @@ final class ProclamationChecker {
    *
    * @param leader the revision that created the leader's key
    */
-  private record Word(long leader, long word) implements Comparable<Word> {
+  private record Proclamation(long leader, long number) implements Comparable<Proclamation> {
 
-    private static final Comparator<Word> ORDER =
-        Comparator.comparingLong(Word::leader).thenComparingLong(Word::word);
+    private static final Comparator<Proclamation> ORDER =
+        Comparator.comparingLong(Proclamation::leader).thenComparingLong(Proclamation::number);
 
     @Override
-    public int compareTo(Word other) {
+    public int compareTo(Proclamation other) {
       return ORDER.compare(this, other);
     }
 
@@ -40,138 +40,148 @@ final class ProclamationChecker {
      * Parses {@code [leader, value]}, or a bare leader that has not proclaimed a value yet. Returns
      * null for anything else.
      */
-    static @Nullable Word of(Json value) {
+    static @Nullable Proclamation of(Json value) {
       return switch (value) {
-        case Json.Int(long leader) -> new Word(leader, 0);
+        case Json.Int(long leader) -> new Proclamation(leader, 0);
         case Json.Array(List<Json> parts)
             when parts.size() == 2
                 && parts.get(0) instanceof Json.Int(long leader)
-                && parts.get(1) instanceof Json.Int(long word) ->
-            new Word(leader, word);
+                && parts.get(1) instanceof Json.Int(long number) ->
+            new Proclamation(leader, number);
         default -> null;
       };
     }
   }
 
-  private record Seen(long revision, Word word, int event) {}
+  private record Observation(long revision, Proclamation proclamation, int event) {}
 
   private final History history;
-  private final Witness witness;
-  private final Ascent<Word> ascent;
-  private final Map<String, List<Seen>> seen = new HashMap<>();
+  private final FindingFactory findingFactory;
+  private final MonotonicityCheck<Proclamation> monotonicity;
+  private final Map<String, List<Observation>> observedByKey = new HashMap<>();
 
   /** The invocations of the proclamations that did not fail, by election and value. */
-  private final Map<String, Map<Word, Integer>> proclaimed = new HashMap<>();
+  private final Map<String, Map<Proclamation, Integer>> proclaimed = new HashMap<>();
 
   final List<Finding> findings = new ArrayList<>();
   long observations;
 
   private ProclamationChecker(History history) {
     this.history = history;
-    this.witness = new Witness(history);
-    this.ascent = new Ascent<>(witness, CoordinationAnomaly.STALE_WORD, false, this::heard);
+    this.findingFactory = new FindingFactory(history);
+    this.monotonicity =
+        new MonotonicityCheck<>(
+            findingFactory, CoordinationAnomaly.STALE_WORD, false, this::describe);
   }
 
   static ProclamationChecker read(History history) {
-    var words = new ProclamationChecker(history);
+    var checker = new ProclamationChecker(history);
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) != Event.NEMESIS && returnsProclamation(history.f(i))) {
-        words.see(i);
+        checker.accept(i);
       }
     }
-    words.seen.forEach(words::findUnproclaimedValues);
-    words.seen.forEach(words::compareRevisions);
-    return words;
+    checker.observedByKey.forEach(checker::findUnproclaimedValues);
+    checker.observedByKey.forEach(checker::compareRevisions);
+    return checker;
   }
 
   private static boolean returnsProclamation(String f) {
-    return f.equals(Vocabulary.OBSERVE)
-        || f.equals(Vocabulary.ELECTION.acquire())
-        || f.equals(Vocabulary.ELECTION.write());
+    return f.equals(LockFunctions.OBSERVE)
+        || f.equals(LockFunctions.ELECTION.acquire())
+        || f.equals(LockFunctions.ELECTION.write());
   }
 
-  private void see(int event) {
-    String key = witness.key(event);
-    if (history.f(event).equals(Vocabulary.ELECTION.write())) {
-      proclaimed(key, event);
+  private void accept(int event) {
+    String key = findingFactory.key(event);
+    if (history.f(event).equals(LockFunctions.ELECTION.write())) {
+      trackProclamation(key, event);
     }
     if (history.type(event) == EventType.INVOKE) {
-      ascent.invoked(event);
+      monotonicity.onInvocation(event);
       return;
     }
-    Word word = history.type(event) == EventType.OK ? Word.of(history.value(event)) : null;
-    if (word == null) {
+    Proclamation proclamation =
+        history.type(event) == EventType.OK ? Proclamation.of(history.value(event)) : null;
+    if (proclamation == null) {
       return;
     }
-    ascent.completed(event, word).ifPresent(findings::add);
-    if (history.f(event).equals(Vocabulary.OBSERVE)) {
+    monotonicity.onCompletion(event, proclamation).ifPresent(findings::add);
+    if (history.f(event).equals(LockFunctions.OBSERVE)) {
       observations++;
       Json.Obj meta = history.meta(event);
       if (meta != null && meta.members().get("revision") instanceof Json.Int(long revision)) {
-        seen.computeIfAbsent(key, unused -> new ArrayList<>()).add(new Seen(revision, word, event));
+        observedByKey
+            .computeIfAbsent(key, unused -> new ArrayList<>())
+            .add(new Observation(revision, proclamation, event));
       }
     }
   }
 
-  private void proclaimed(String key, int event) {
-    boolean begins = history.type(event) == EventType.INVOKE;
-    Word word = Word.of(history.value(begins ? event : history.counterpart(event)));
-    Map<Word, Integer> ofKey = proclaimed.computeIfAbsent(key, unused -> new HashMap<>());
-    if (word != null && begins) {
-      ofKey.put(word, event);
-    } else if (word != null && history.type(event) == EventType.FAIL) {
-      ofKey.remove(word);
+  private void trackProclamation(String key, int event) {
+    boolean isInvocation = history.type(event) == EventType.INVOKE;
+    Proclamation proclamation =
+        Proclamation.of(history.value(isInvocation ? event : history.counterpart(event)));
+    Map<Proclamation, Integer> ofKey = proclaimed.computeIfAbsent(key, unused -> new HashMap<>());
+    if (proclamation != null && isInvocation) {
+      ofKey.put(proclamation, event);
+    } else if (proclamation != null && history.type(event) == EventType.FAIL) {
+      ofKey.remove(proclamation);
     }
   }
 
-  private void findUnproclaimedValues(String key, List<Seen> answers) {
-    Map<Word, Integer> ofKey = proclaimed.getOrDefault(key, Map.of());
-    answers.stream()
-        .filter(answer ->
-            answer.word().word() != 0) // 0 means that the leader has not proclaimed a value yet.
-        .filter(answer -> ofKey.getOrDefault(answer.word(), Integer.MAX_VALUE) > answer.event())
+  private void findUnproclaimedValues(String key, List<Observation> responses) {
+    Map<Proclamation, Integer> ofKey = proclaimed.getOrDefault(key, Map.of());
+    responses.stream()
+        .filter(response ->
+            response.proclamation().number()
+                != 0) // 0 means that the leader has not proclaimed a value yet.
+        .filter(response ->
+            ofKey.getOrDefault(response.proclamation(), Integer.MAX_VALUE) > response.event())
         .findFirst()
-        .ifPresent(answer ->
+        .ifPresent(response ->
             findings.add(
-                witness.violation(
+                findingFactory.violation(
                     CoordinationAnomaly.GARBAGE_WORD,
                     key,
                     "%s at %s, but no leader had proclaimed that value"
-                        .formatted(heard(answer.event()), witness.at(answer.event())),
-                    answer.event())));
+                        .formatted(
+                            describe(response.event()), findingFactory.timeOf(response.event())),
+                    response.event())));
   }
 
-  private void compareRevisions(String key, List<Seen> answers) {
-    answers.sort(Comparator.comparingLong(Seen::revision));
-    for (int i = 1; i < answers.size(); i++) {
-      Seen before = answers.get(i - 1);
-      Seen after = answers.get(i);
-      int order = after.word().compareTo(before.word());
+  private void compareRevisions(String key, List<Observation> responses) {
+    responses.sort(Comparator.comparingLong(Observation::revision));
+    for (int i = 1; i < responses.size(); i++) {
+      Observation before = responses.get(i - 1);
+      Observation after = responses.get(i);
+      int order = after.proclamation().compareTo(before.proclamation());
       if (order < 0 || (order != 0 && before.revision() == after.revision())) {
         String claim =
             "%s at revision %d, although %s at revision %d"
                 .formatted(
-                    heard(after.event()),
+                    describe(after.event()),
                     after.revision(),
-                    heard(before.event()),
+                    describe(before.event()),
                     before.revision());
         findings.add(
-            witness.violation(
+            findingFactory.violation(
                 CoordinationAnomaly.STALE_WORD, key, claim, before.event(), after.event()));
         return;
       }
     }
   }
 
-  private String heard(int event) {
-    Word word = Objects.requireNonNull(Word.of(history.value(event)));
+  private String describe(int event) {
+    Proclamation proclamation = Objects.requireNonNull(Proclamation.of(history.value(event)));
     String f = history.f(event);
-    String deed =
-        f.equals(Vocabulary.OBSERVE)
+    String format =
+        f.equals(LockFunctions.OBSERVE)
             ? " saw value %d of leader %d"
-            : f.equals(Vocabulary.ELECTION.write())
+            : f.equals(LockFunctions.ELECTION.write())
                 ? " proclaimed value %d as leader %d"
                 : " was elected with value %d as leader %d";
-    return witness.client(event) + deed.formatted(word.word(), word.leader());
+    return findingFactory.client(event)
+        + format.formatted(proclamation.number(), proclamation.leader());
   }
 }

@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  * Reads EDN values from a stream, one at a time. The package documentation describes their
  * conversion to JSON.
  *
- * <p>An invalid literal, such as {@code 10.0.0.1}, is read as a string. Check {@link #mistakes}
- * before relying on a value.
+ * <p>An invalid literal, such as {@code 10.0.0.1}, is read as a string. Check {@link
+ * #literalErrors} before relying on a value.
  *
  * <p>This class is not thread-safe. The stream must support {@code mark}, as a buffered reader
  * does.
  */
 public final class EdnReader extends EdnScanner {
 
-  private static final int DEEPEST = 256;
+  private static final int MAX_DEPTH = 256;
 
   private final BiConsumer<List<Json>, CharSequence> editor;
   private long valueLine;
@@ -54,8 +54,8 @@ public final class EdnReader extends EdnScanner {
    * each member of the outermost map, by member name, and the first error outside any member under
    * the empty name.
    */
-  public Map<String, SyntaxException> mistakes() {
-    return mistakes;
+  public Map<String, SyntaxException> literalErrors() {
+    return literalErrors;
   }
 
   /** Returns the line on which the last value started, counting from 1. */
@@ -78,7 +78,7 @@ public final class EdnReader extends EdnScanner {
    * Otherwise returns false without consuming the value.
    */
   public boolean enterSequence() throws IOException {
-    skip(0);
+    skipIgnored(0);
     if (peek() == '(' || peek() == '[') {
       skip();
       depth++;
@@ -94,9 +94,9 @@ public final class EdnReader extends EdnScanner {
    *     sequence
    */
   public @Nullable Json next() throws IOException {
-    skip(0);
+    skipIgnored(0);
     tags.clear(); // Ignore tags and errors in discarded (#_) forms.
-    mistakes.clear();
+    literalErrors.clear();
     int c = peek();
     if (c == END) {
       if (depth > 0) {
@@ -121,17 +121,17 @@ public final class EdnReader extends EdnScanner {
   }
 
   private void expectEnd() throws IOException {
-    skip(0);
+    skipIgnored(0);
     if (peek() != END) {
       throw error("unexpected text after the list", "the end of the file");
     }
   }
 
   private Json value(int nesting) throws IOException {
-    if (nesting > DEEPEST) {
-      throw error("values nested more than " + DEEPEST + " deep", "fewer levels");
+    if (nesting > MAX_DEPTH) {
+      throw error("values nested more than " + MAX_DEPTH + " deep", "fewer levels");
     }
-    skip(nesting);
+    skipIgnored(nesting);
     int c = peek();
     return switch (c) {
       case END -> throw error("the file ends where a value should be", "a value");
@@ -152,48 +152,48 @@ public final class EdnReader extends EdnScanner {
   private Json sequence(char end, int nesting) throws IOException {
     skip();
     List<Json> values = new ArrayList<>();
-    StringBuilder marks = new StringBuilder();
-    for (skip(nesting); peek() != end; skip(nesting)) {
+    StringBuilder typeMarkers = new StringBuilder();
+    for (skipIgnored(nesting); peek() != end; skipIgnored(nesting)) {
       if (peek() == END) {
         throw error("the file ends within a list", "a closing " + end);
       }
-      marks.append((char) peek());
+      typeMarkers.append((char) peek());
       values.add(value(nesting + 1));
     }
     skip();
-    editor.accept(values, marks);
+    editor.accept(values, typeMarkers);
     return new Json.Array(values);
   }
 
   private Json map(int nesting) throws IOException {
     skip();
     Map<String, Json> members = new LinkedHashMap<>();
-    StringBuilder marks = new StringBuilder();
-    for (skip(nesting); peek() != '}'; skip(nesting)) {
+    StringBuilder typeMarkers = new StringBuilder();
+    for (skipIgnored(nesting); peek() != '}'; skipIgnored(nesting)) {
       if (peek() == END) {
         throw error("the file ends within a map", "a closing }");
       }
       long keyLine = line;
       int keyColumn = column;
-      char mark = (char) peek();
+      char typeMarker = (char) peek();
       Json key = value(nesting + 1);
-      skip(nesting);
+      skipIgnored(nesting);
       if (peek() == '}') {
         throw error("a map's last key has no value", "as many values as keys");
       }
-      String text = key instanceof Json.Text(String word) ? word : JsonWriter.toString(key);
+      String text = key instanceof Json.Text(String string) ? string : JsonWriter.toString(key);
       String name = text;
       while (members.containsKey(name)) {
-        if (markOf(name, members, marks) == mark) {
+        if (typeMarkerOf(name, members, typeMarkers) == typeMarker) {
           throw new SyntaxException(
               keyLine,
               keyColumn,
               "the map key " + text + " appears twice",
               "expected each key once");
         }
-        name = withMark(name, mark);
+        name = withTypeMarker(name, typeMarker);
       }
-      marks.append(mark);
+      typeMarkers.append(typeMarker);
       boolean outermost = member.isEmpty();
       member = outermost ? name : member;
       members.put(name, value(nesting + 1));
@@ -204,15 +204,16 @@ public final class EdnReader extends EdnScanner {
   }
 
   /** Returns the first character, or type marker, of a previously read key. */
-  private static char markOf(String name, Map<String, Json> members, CharSequence marks) {
-    return marks.charAt(List.copyOf(members.keySet()).indexOf(name));
+  private static char typeMarkerOf(
+      String name, Map<String, Json> members, CharSequence typeMarkers) {
+    return typeMarkers.charAt(List.copyOf(members.keySet()).indexOf(name));
   }
 
   /** Adds a type marker to a key, to distinguish keys such as {@code :n1} and {@code "n1"}. */
-  public static String withMark(String name, char mark) {
-    return switch (mark) {
+  public static String withTypeMarker(String name, char typeMarker) {
+    return switch (typeMarker) {
       case '"' -> '"' + name + '"';
-      case ':', '\\' -> mark + name;
+      case ':', '\\' -> typeMarker + name;
       default -> "'" + name;
     };
   }
@@ -246,12 +247,12 @@ public final class EdnReader extends EdnScanner {
   }
 
   private void discard(int nesting) throws IOException {
-    Map<String, SyntaxException> before = Map.copyOf(mistakes);
+    Map<String, SyntaxException> before = Map.copyOf(literalErrors);
     Json unused = value(nesting);
-    mistakes.keySet().retainAll(before.keySet());
+    literalErrors.keySet().retainAll(before.keySet());
   }
 
-  private void skip(int nesting) throws IOException {
+  private void skipIgnored(int nesting) throws IOException {
     while (true) {
       int c = peek();
       if (c == ',' || Character.isWhitespace(c)) {

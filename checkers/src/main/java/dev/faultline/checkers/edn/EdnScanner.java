@@ -35,7 +35,7 @@ abstract class EdnScanner {
   String member = "";
 
   /** The error for the first invalid or unreadable literal in each member. */
-  final Map<String, SyntaxException> mistakes = new LinkedHashMap<>();
+  final Map<String, SyntaxException> literalErrors = new LinkedHashMap<>();
 
   EdnScanner(Reader in) {
     this.in = in;
@@ -80,8 +80,8 @@ abstract class EdnScanner {
    * Records an invalid literal and returns it as a string. The error is deferred because checkers
    * may not need the value.
    */
-  private Json mistaken(String text, String problem, String expected) {
-    mistakes.putIfAbsent(member, error(problem, expected));
+  private Json invalidLiteral(String text, String problem, String expected) {
+    literalErrors.putIfAbsent(member, error(problem, expected));
     return Json.of(text);
   }
 
@@ -93,7 +93,7 @@ abstract class EdnScanner {
         skip();
         yield Json.of(token());
       }
-      default -> word();
+      default -> symbolOrNumber();
     };
   }
 
@@ -105,7 +105,7 @@ abstract class EdnScanner {
     String token = "#" + token();
     return switch (token) {
       case "##NaN", "##Inf", "##-Inf" -> Json.of(token);
-      default -> mistaken(token, "'" + token + "' is not a number", "##NaN, ##Inf or ##-Inf");
+      default -> invalidLiteral(token, "'" + token + "' is not a number", "##NaN, ##Inf or ##-Inf");
     };
   }
 
@@ -116,10 +116,10 @@ abstract class EdnScanner {
   final Json regularExpression() throws IOException {
     skip();
     StringBuilder text = new StringBuilder();
-    for (int c = withinString(); c != '"'; c = withinString()) {
+    for (int c = readStringChar(); c != '"'; c = readStringChar()) {
       text.appendCodePoint(c);
       if (c == '\\') {
-        text.appendCodePoint(withinString()); // An escaped quote does not end the pattern.
+        text.appendCodePoint(readStringChar()); // An escaped quote does not end the pattern.
       }
     }
     return Json.of(text.toString());
@@ -131,16 +131,16 @@ abstract class EdnScanner {
    */
   final Json unreadable() throws IOException {
     StringBuilder text = new StringBuilder("#");
-    int open = 0;
+    int depth = 0;
     do {
       int c = read();
       if (c == END) {
         throw error("the file ends within an object", "a closing >");
       }
-      open += c == '<' ? 1 : c == '>' ? -1 : 0;
+      depth += c == '<' ? 1 : c == '>' ? -1 : 0;
       text.appendCodePoint(c);
-    } while (open > 0);
-    return mistaken(text.toString(), "the object " + text + " has no value", "a value");
+    } while (depth > 0);
+    return invalidLiteral(text.toString(), "the object " + text + " has no value", "a value");
   }
 
   final String token() throws IOException {
@@ -158,7 +158,7 @@ abstract class EdnScanner {
     };
   }
 
-  private Json word() throws IOException {
+  private Json symbolOrNumber() throws IOException {
     String token = token();
     if (token.isEmpty()) {
       throw error("'" + Character.toString(peek()) + "' cannot start a value", "a value");
@@ -183,25 +183,26 @@ abstract class EdnScanner {
   private Json string() throws IOException {
     skip();
     StringBuilder text = new StringBuilder();
-    for (int c = withinString(); c != '"'; c = withinString()) {
-      int escape = c == '\\' ? withinString() : END;
+    for (int c = readStringChar(); c != '"'; c = readStringChar()) {
+      int escape = c == '\\' ? readStringChar() : END;
       if (escape == END) {
         text.appendCodePoint(c);
       } else if (ESCAPES.indexOf(escape) >= 0) {
         text.append(ESCAPED.charAt(ESCAPES.indexOf(escape)));
       } else if (escape == 'u') {
-        text.append(code());
+        text.append(unicodeEscape());
       } else {
         String unknown = "\\" + Character.toString(escape);
         text.append(unknown);
         Json unused =
-            mistaken(unknown, "an unknown escape in a string", "\\n, \\t, \\r, \\\", \\\\ or \\u");
+            invalidLiteral(
+                unknown, "an unknown escape in a string", "\\n, \\t, \\r, \\\", \\\\ or \\u");
       }
     }
     return Json.of(text.toString());
   }
 
-  private int withinString() throws IOException {
+  private int readStringChar() throws IOException {
     int c = read();
     if (c == END) {
       throw error("the file ends within a string", "a closing \"");
@@ -209,7 +210,7 @@ abstract class EdnScanner {
     return c;
   }
 
-  private char code() throws IOException {
+  private char unicodeEscape() throws IOException {
     int code = 0;
     for (int i = 0; i < UNICODE_DIGITS; i++) {
       int digit = Character.digit(read(), HEX);
@@ -242,7 +243,8 @@ abstract class EdnScanner {
       try {
         return Json.decimal(digits);
       } catch (NumberFormatException notReal) {
-        return mistaken(token, "'" + token + "' is not a number", "an integer or a decimal number");
+        return invalidLiteral(
+            token, "'" + token + "' is not a number", "an integer or a decimal number");
       }
     }
   }
@@ -253,16 +255,16 @@ abstract class EdnScanner {
    */
   private Json ratio(String token) {
     int slash = token.indexOf('/');
-    BigInteger above = new BigInteger(token.substring(0, slash));
-    BigInteger below = new BigInteger(token.substring(slash + 1));
-    if (below.signum() == 0) {
-      return mistaken(
+    BigInteger dividend = new BigInteger(token.substring(0, slash));
+    BigInteger divisor = new BigInteger(token.substring(slash + 1));
+    if (divisor.signum() == 0) {
+      return invalidLiteral(
           token, "'" + token + "' is not a number", "a ratio whose denominator is not 0");
     }
-    BigInteger common = above.gcd(below);
-    String numerator = above.divide(common).toString();
-    return below.equals(common)
+    BigInteger gcd = dividend.gcd(divisor);
+    String numerator = dividend.divide(gcd).toString();
+    return divisor.equals(gcd)
         ? Json.decimal(numerator)
-        : Json.of(numerator + "/" + below.divide(common));
+        : Json.of(numerator + "/" + divisor.divide(gcd));
   }
 }

@@ -1,13 +1,13 @@
 package dev.faultline.checkers.eventual;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Judgement;
+import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
-import dev.faultline.checkers.Witness;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.Event;
@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the model: {@code g-set} or {@code broadcast}, which are checked identically; {@code
  *     g-counter}, which allows no negative additions; or {@code pn-counter}
- * @param settling the maximum time for an update to reach every node
+ * @param convergenceTime the maximum time for an update to reach every node
  */
-public record EventualChecker(String name, Duration settling) implements Checker {
+public record EventualChecker(String name, Duration convergenceTime) implements Checker {
 
   /** The name of the counter model that also allows decrements. */
-  public static final String BOTH_WAYS = "pn-counter";
+  public static final String PN_COUNTER = "pn-counter";
 
   /** The default convergence time. */
-  public static final Duration USUAL_SETTLING = Duration.ofSeconds(5);
+  public static final Duration DEFAULT_CONVERGENCE_TIME = Duration.ofSeconds(5);
 
   /**
    * Returns a checker with a convergence time of {@code seconds}, or the default if that string is
@@ -45,13 +45,13 @@ public record EventualChecker(String name, Duration settling) implements Checker
    */
   public static Optional<Checker> of(String name, String seconds) {
     try {
-      Duration settling =
+      Duration convergenceTime =
           seconds.isEmpty()
-              ? USUAL_SETTLING
+              ? DEFAULT_CONVERGENCE_TIME
               : Duration.ofMillis(new BigDecimal(seconds).movePointRight(3).longValue());
-      return settling.isNegative()
+      return convergenceTime.isNegative()
           ? Optional.empty()
-          : Optional.of(new EventualChecker(name, settling));
+          : Optional.of(new EventualChecker(name, convergenceTime));
     } catch (NumberFormatException notSeconds) {
       return Optional.empty();
     }
@@ -66,123 +66,127 @@ public record EventualChecker(String name, Duration settling) implements Checker
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     History history = recording.history();
-    boolean counts = name.endsWith("counter");
-    Content content = counts ? new CounterContent(this, history) : new SetContent(this, history);
-    String noun = counts ? "addition" : "element";
+    boolean isCounter = name.endsWith("counter");
+    StateTracker tracker =
+        isCounter ? new CounterTracker(this, history) : new SetTracker(this, history);
+    String noun = isCounter ? "addition" : "element";
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) != Event.NEMESIS) {
-        content.see(i);
+        tracker.accept(i);
       }
     }
     int lastChange = lastChange(history);
-    long calmNanos = calmNanos(history, lastChange);
-    Collection<Integer> reads = finalReads(content, lastChange, calmNanos);
-    reads.forEach(content::mustBeAll);
-    String missing = reads.isEmpty() ? missing(calmNanos) : null;
-    String nothing = content.acknowledged() == 0 ? "no addition was ever acknowledged" : missing;
+    long convergedNanos = convergedNanos(history, lastChange);
+    Collection<Integer> reads = finalReads(tracker, lastChange, convergedNanos);
+    reads.forEach(tracker::checkFinalRead);
+    String noFinalReadsReason = reads.isEmpty() ? noFinalReadsReason(convergedNanos) : null;
+    String unknownReason =
+        tracker.acknowledgedCount() == 0 ? "no addition was ever acknowledged" : noFinalReadsReason;
     String claim =
         "each of %s %s %s"
             .formatted(
-                Counted.of(reads.size(), "final read"),
-                counts ? "is the sum of" : "contains all",
-                Counted.of(content.acknowledged(), noun));
-    return new Judgement(
+                Plurals.of(reads.size(), "final read"),
+                isCounter ? "is the sum of" : "contains all",
+                Plurals.of(tracker.acknowledgedCount(), noun));
+    return new CheckOutcome(
             // Findings may stem from operations or results that the model misread.
-            content.unsuitable == null ? content.findings : List.of(),
+            tracker.unsupportedReason == null ? tracker.findings : List.of(),
             claim,
-            content.unsuitable == null ? nothing : content.unsuitable)
-        .with(noun + "s", content.acknowledged())
+            tracker.unsupportedReason == null ? unknownReason : tracker.unsupportedReason)
+        .with(noun + "s", tracker.acknowledgedCount())
         .with("finalReads", reads.size())
-        .by(name, startNanos);
+        .toResult(name, startNanos);
   }
 
   /**
    * Returns the time by which the store must have converged after the last update and the last
    * fault.
    */
-  private long calmNanos(History history, int lastChange) {
-    long calm = lastChange < 0 ? 0 : history.timeNanos(lastChange) + settling.toNanos();
-    if (!settling.isZero()) {
+  private long convergedNanos(History history, int lastChange) {
+    long deadline = lastChange < 0 ? 0 : history.timeNanos(lastChange) + convergenceTime.toNanos();
+    if (!convergenceTime.isZero()) {
       for (FaultWindow fault : FaultWindows.of(history).windows()) {
-        calm =
+        deadline =
             Math.max(
-                calm, fault.isStopped() ? fault.stopNanos() + settling.toNanos() : Long.MAX_VALUE);
+                deadline,
+                fault.isStopped() ? fault.stopNanos() + convergenceTime.toNanos() : Long.MAX_VALUE);
       }
     }
-    return calm;
+    return deadline;
   }
 
   private static int lastChange(History history) {
     int last = history.size() - 1;
     while (last >= 0
-        && (history.process(last) == Event.NEMESIS || Content.isRead(history.f(last)))) {
+        && (history.process(last) == Event.NEMESIS || StateTracker.isRead(history.f(last)))) {
       last--;
     }
     return last;
   }
 
-  private record Reader(String key, String node) {}
+  private record KeyAndNode(String key, String node) {}
 
   /**
    * Returns the final reads: each node's last read of each key, if it began after the store must
    * have converged. In a history without timestamps, any read after the last update qualifies.
    */
-  private static Collection<Integer> finalReads(Content content, int lastChange, long calmNanos) {
-    History history = content.history;
-    Map<Reader, Integer> last = new LinkedHashMap<>();
+  private static Collection<Integer> finalReads(
+      StateTracker tracker, int lastChange, long convergedNanos) {
+    History history = tracker.history;
+    Map<KeyAndNode, Integer> last = new LinkedHashMap<>();
     for (int i = lastChange + 1; i < history.size(); i++) {
       int invocation = history.counterpart(i);
       if (history.process(i) != Event.NEMESIS
           && history.type(i) == EventType.OK
           && invocation > lastChange
-          && (!history.hasTimes() || history.timeNanos(invocation) >= calmNanos)) {
-        last.put(new Reader(content.witness.key(i), content.node(i)), i);
+          && (!history.hasTimes() || history.timeNanos(invocation) >= convergedNanos)) {
+        last.put(new KeyAndNode(tracker.findingFactory.key(i), tracker.node(i)), i);
       }
     }
     return last.values();
   }
 
-  private String missing(long calmNanos) {
-    String why = "no node was read after the last change";
-    if (calmNanos == Long.MAX_VALUE) {
-      why = "a fault was never healed, so the nodes may not have converged";
-    } else if (!settling.isZero()) {
-      why =
+  private String noFinalReadsReason(long convergedNanos) {
+    String reason = "no node was read after the last change";
+    if (convergedNanos == Long.MAX_VALUE) {
+      reason = "a fault was never healed, so the nodes may not have converged";
+    } else if (!convergenceTime.isZero()) {
+      reason =
           "no node was read %d s or more after the last change and the last fault"
-              .formatted(settling.toSeconds());
+              .formatted(convergenceTime.toSeconds());
     }
     return "%s; end the history with a read of each node, or give the convergence time in seconds, as in --model %s=1"
-        .formatted(why, name);
+        .formatted(reason, name);
   }
 
   /** Accumulates the expected content of the store, event by event, and checks reads against it. */
-  abstract static class Content {
+  abstract static class StateTracker {
 
     final EventualChecker checker;
     final History history;
-    final Witness witness;
+    final FindingFactory findingFactory;
     final List<Finding> findings = new ArrayList<>();
 
-    @Nullable String unsuitable;
+    @Nullable String unsupportedReason;
 
-    Content(EventualChecker checker, History history) {
+    StateTracker(EventualChecker checker, History history) {
       this.checker = checker;
       this.history = history;
-      this.witness = new Witness(history);
+      this.findingFactory = new FindingFactory(history);
     }
 
-    abstract void see(int event);
+    abstract void accept(int event);
 
     /**
      * Checks a final read, which must reflect all updates. Call this after all events have been
      * processed.
      */
-    abstract void mustBeAll(int read);
+    abstract void checkFinalRead(int read);
 
-    abstract long acknowledged();
+    abstract long acknowledgedCount();
 
     static boolean isRead(String f) {
-      return Synonyms.usual(f).equals("read");
+      return Synonyms.canonical(f).equals("read");
     }
 
     /**
@@ -191,7 +195,7 @@ public record EventualChecker(String name, Duration settling) implements Checker
      */
     final String node(int event) {
       String node = history.node(history.counterpart(event));
-      return node == null ? witness.client(event) : node;
+      return node == null ? findingFactory.client(event) : node;
     }
   }
 }

@@ -11,11 +11,11 @@
  * reads, which must be complete. A final read is a node's last read, if it began at least the
  * convergence time after the last update and the end of the last fault. A history does not record
  * the convergence time. It defaults to {@link
- * dev.faultline.checkers.eventual.EventualChecker#USUAL_SETTLING}, and the user can override it:
- * {@code g-set=10} allows 10 seconds. Without any final read, the verdict is UNKNOWN.
+ * dev.faultline.checkers.eventual.EventualChecker#DEFAULT_CONVERGENCE_TIME}, and the user can
+ * override it: {@code g-set=10} allows 10 seconds. Without any final read, the verdict is UNKNOWN.
  *
- * <p>{@code SetContent} requires final reads to contain every element that was acknowledged or read
- * at least the convergence time earlier. {@code CounterContent} requires them to equal the sum of
+ * <p>{@code SetTracker} requires final reads to contain every element that was acknowledged or read
+ * at least the convergence time earlier. {@code CounterTracker} requires them to equal the sum of
  * all acknowledged additions and some subset of the indeterminate ones. Earlier reads may be stale,
  * but must not reflect updates that had not begun. Tested by {@code EventualCheckersTest}.
  *

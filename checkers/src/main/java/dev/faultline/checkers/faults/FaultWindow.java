@@ -48,11 +48,11 @@ public record FaultWindow(
     /** The effect has not been determined. */
     PENDING;
 
-    private final String word = name().toLowerCase(Locale.ROOT);
+    private final String label = name().toLowerCase(Locale.ROOT);
 
     /** Returns the name of this effect in history files. */
-    public String word() {
-      return word;
+    public String label() {
+      return label;
     }
   }
 
@@ -101,7 +101,7 @@ public record FaultWindow(
     return startEvent <= toEvent && (!isStopped() || fromEvent <= stopEvent);
   }
 
-  FaultWindow stopped(long nanos, int event) {
+  FaultWindow withStop(long nanos, int event) {
     return new FaultWindow(
         id, fault, detail, targets, startNanos, nanos, effect, startEvent, event, attributes);
   }
@@ -122,8 +122,8 @@ public record FaultWindow(
   }
 
   /** Returns a copy with the kind, detail, targets and effect that a later event reported. */
-  FaultWindow withReported(String kind, String later, List<String> nodes, Effect seen) {
+  FaultWindow withReported(String kind, String newDetail, List<String> nodes, Effect newEffect) {
     return new FaultWindow(
-        id, kind, later, nodes, startNanos, stopNanos, seen, startEvent, stopEvent);
+        id, kind, newDetail, nodes, startNanos, stopNanos, newEffect, startEvent, stopEvent);
   }
 }

@@ -23,16 +23,16 @@ import java.util.stream.Stream;
 public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
 
   /** The member of a stop event with the time at which the fault was in place, in nanoseconds. */
-  public static final String PLACED = "placedNanos";
+  public static final String APPLIED_NANOS = "placedNanos";
 
   /**
    * The member of a fault event that names the external tool that reported the fault. Absent for
    * the nemesis's own faults.
    */
-  public static final String TOLD_BY = "toldBy";
+  public static final String REPORTED_BY = "toldBy";
 
   /** The member of the phase {@code main} that lists the kinds of externally injected faults. */
-  public static final String TOLD = "told";
+  public static final String EXTERNAL_FAULTS = "told";
 
   /**
    * The member of a stop event that is true if a killed or paused node kept answering clients.
@@ -52,14 +52,14 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
   /** Parses the nemesis events of {@code history}, in Faultline's or Jepsen's format. */
   public static FaultWindows of(History history) {
     Map<String, FaultWindow> windows = new LinkedHashMap<>();
-    JepsenFaults others = new JepsenFaults(history);
+    JepsenFaults jepsenFaults = new JepsenFaults(history);
     List<Phase> phases = new ArrayList<>();
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) >= 0) {
         continue;
       }
-      if (!(history.value(i) instanceof Json.Obj value) || !isOwn(value.members())) {
-        others.see(i);
+      if (!(history.value(i) instanceof Json.Obj value) || !isNativeFormat(value.members())) {
+        jepsenFaults.accept(i);
         continue;
       }
       FaultWindow parsed = parseWindow(history, i);
@@ -68,7 +68,7 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
         // A skipped fault may have only a stop event.
         case STOP ->
             windows.put(
-                parsed.id(), ended(windows.getOrDefault(parsed.id(), parsed), parsed, value));
+                parsed.id(), merge(windows.getOrDefault(parsed.id(), parsed), parsed, value));
         case PHASE -> phases.add(new Phase(text(value, PHASE), history.timeNanos(i), i, value));
         default -> {
           // Ignore other nemesis events, for forward compatibility.
@@ -76,12 +76,12 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
       }
     }
     List<FaultWindow> all = new ArrayList<>(windows.values());
-    all.addAll(others.windows);
+    all.addAll(jepsenFaults.windows);
     all.sort(Comparator.comparingInt(FaultWindow::startEvent));
     return new FaultWindows(all, phases);
   }
 
-  private static boolean isOwn(Map<String, Json> members) {
+  private static boolean isNativeFormat(Map<String, Json> members) {
     return members.containsKey("fault") || members.containsKey("id") || members.containsKey(PHASE);
   }
 
@@ -96,7 +96,7 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
   public List<String> plannedFaults() {
     return phase(Phase.MAIN)
         .map(phase ->
-            Stream.of("faults", TOLD)
+            Stream.of("faults", EXTERNAL_FAULTS)
                 .flatMap(member -> texts(phase.value(), member).stream())
                 .distinct()
                 .toList())
@@ -121,19 +121,19 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
   }
 
   /** Merges the windows parsed from a fault's start event and its stop event. */
-  private static FaultWindow ended(FaultWindow begun, FaultWindow end, Json value) {
+  private static FaultWindow merge(FaultWindow start, FaultWindow stop, Json value) {
     return new FaultWindow(
-            begun.id(),
-            begun.fault(),
-            end.detail().isEmpty() ? begun.detail() : end.detail(),
-            end.targets().isEmpty() ? begun.targets() : end.targets(),
-            member(value, PLACED) instanceof Json.Int(long placedNanos)
-                ? placedNanos
-                : begun.startNanos(),
-            end.startNanos(),
-            end.effect(),
-            begun.startEvent(),
-            end.startEvent())
+            start.id(),
+            start.fault(),
+            stop.detail().isEmpty() ? start.detail() : stop.detail(),
+            stop.targets().isEmpty() ? start.targets() : stop.targets(),
+            member(value, APPLIED_NANOS) instanceof Json.Int(long appliedNanos)
+                ? appliedNanos
+                : start.startNanos(),
+            stop.startNanos(),
+            stop.effect(),
+            start.startEvent(),
+            stop.startEvent())
         .withAttributesOf(value);
   }
 

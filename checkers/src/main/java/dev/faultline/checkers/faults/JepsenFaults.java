@@ -41,7 +41,7 @@ final class JepsenFaults {
    */
   private static final int MAX_EVENTS = 10_000;
 
-  private static final Map<String, String> BEGINS =
+  private static final Map<String, String> FAULT_BY_START_FUNCTION =
       Map.ofEntries(
           Map.entry(KILL, KILL),
           Map.entry("crash", KILL),
@@ -57,7 +57,7 @@ final class JepsenFaults {
           Map.entry("strobe", "clock"),
           Map.entry("strobe-clock", "clock"));
 
-  private static final Map<String, Set<String>> ENDS =
+  private static final Map<String, Set<String>> FAULTS_BY_STOP_FUNCTION =
       Map.ofEntries(
           Map.entry("restart", Set.of(KILL)),
           Map.entry("resume", Set.of("pause")),
@@ -77,11 +77,11 @@ final class JepsenFaults {
   private final Map<String, Integer> active = new HashMap<>();
 
   /** The windows that an invocation ended, by function. Its completion updates their end times. */
-  private final Map<String, List<Integer>> ending = new HashMap<>();
+  private final Map<String, List<Integer>> endingWindows = new HashMap<>();
 
   JepsenFaults(History history) {
     this.history = history;
-    startEndsKills = startsProcesses(history);
+    startEndsKills = startMeansRestart(history);
     for (int i = 0; i < Math.min(history.size(), MAX_EVENTS); i++) {
       String node = history.node(i);
       if (node != null) {
@@ -90,43 +90,46 @@ final class JepsenFaults {
     }
   }
 
-  void see(int event) {
+  void accept(int event) {
     String f = history.f(event);
-    Set<String> ended = ended(f);
+    Set<String> ended = faultsEndedBy(f);
     if (ended.isEmpty()) {
-      begun(f).ifPresent(fault -> begin(fault, event));
+      faultStartedBy(f).ifPresent(fault -> begin(fault, event));
     } else {
       end(f, ended, event);
     }
   }
 
-  private static boolean startsProcesses(History history) {
+  private static boolean startMeansRestart(History history) {
     boolean stops = false;
-    boolean all = false;
+    boolean startsAll = false;
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) < 0) {
         String f = history.f(i);
-        if (KILL.equals(BEGINS.get(f))) {
+        if (KILL.equals(FAULT_BY_START_FUNCTION.get(f))) {
           return true;
         }
         stops |= f.equals(STOP);
-        all |= f.equals(START) && history.value(i).equals(Json.of("all"));
+        startsAll |= f.equals(START) && history.value(i).equals(Json.of("all"));
       }
     }
-    return all && !stops;
+    return startsAll && !stops;
   }
 
-  private static Optional<String> begun(String f) {
+  private static Optional<String> faultStartedBy(String f) {
     return f.equals(START)
         ? Optional.of(NEMESIS)
-        : named(START, f).or(() -> Optional.ofNullable(BEGINS.get(f)));
+        : namesIn(START, f).or(() -> Optional.ofNullable(FAULT_BY_START_FUNCTION.get(f)));
   }
 
-  private Set<String> ended(String f) {
+  private Set<String> faultsEndedBy(String f) {
     return switch (f) {
       case START -> startEndsKills ? Set.of(KILL) : Set.of();
       case STOP -> Set.of(NEMESIS);
-      default -> named(STOP, f).map(Set::of).orElseGet(() -> ENDS.getOrDefault(f, Set.of()));
+      default ->
+          namesIn(STOP, f)
+              .map(Set::of)
+              .orElseGet(() -> FAULTS_BY_STOP_FUNCTION.getOrDefault(f, Set.of()));
     };
   }
 
@@ -134,20 +137,20 @@ final class JepsenFaults {
    * Extracts {@code x} from a function named {@code word-x} or {@code x-word}, such as {@code
    * start-x}.
    */
-  private static Optional<String> named(String word, String f) {
-    if (f.startsWith(word + "-")) {
-      return Optional.of(f.substring(word.length() + 1));
+  private static Optional<String> namesIn(String verb, String f) {
+    if (f.startsWith(verb + "-")) {
+      return Optional.of(f.substring(verb.length() + 1));
     }
-    return f.endsWith("-" + word)
-        ? Optional.of(f.substring(0, f.length() - word.length() - 1))
+    return f.endsWith("-" + verb)
+        ? Optional.of(f.substring(0, f.length() - verb.length() - 1))
         : Optional.empty();
   }
 
   private void begin(String fault, int event) {
-    ending.clear();
+    endingWindows.clear();
     Json value = history.value(event);
-    Integer known = active.get(fault);
-    if (known == null) {
+    Integer activeIndex = active.get(fault);
+    if (activeIndex == null) {
       active.put(fault, windows.size());
       windows.add(
           new FaultWindow(
@@ -162,12 +165,12 @@ final class JepsenFaults {
               -1));
       return;
     }
-    FaultWindow begun = windows.get(known);
-    List<String> targets = new ArrayList<>(begun.targets());
+    FaultWindow window = windows.get(activeIndex);
+    List<String> targets = new ArrayList<>(window.targets());
     targets(value).stream().filter(target -> !targets.contains(target)).forEach(targets::add);
-    String kind = begun.fault().equals(NEMESIS) ? name(fault, value) : begun.fault();
-    String detail = detail(value).isEmpty() ? begun.detail() : detail(value);
-    windows.set(known, begun.withReported(kind, detail, targets, begun.effect()));
+    String kind = window.fault().equals(NEMESIS) ? name(fault, value) : window.fault();
+    String detail = detail(value).isEmpty() ? window.detail() : detail(value);
+    windows.set(activeIndex, window.withReported(kind, detail, targets, window.effect()));
   }
 
   private void end(String f, Set<String> faults, int event) {
@@ -179,13 +182,13 @@ final class JepsenFaults {
       }
     }
     if (ended.isEmpty()) {
-      List<Integer> invoked = ending.remove(f);
+      List<Integer> invoked = endingWindows.remove(f);
       ended.addAll(invoked == null ? List.of() : invoked);
     } else {
-      ending.put(f, ended);
+      endingWindows.put(f, ended);
     }
     for (int index : ended) {
-      windows.set(index, windows.get(index).stopped(history.timeNanos(event), event));
+      windows.set(index, windows.get(index).withStop(history.timeNanos(event), event));
     }
   }
 
@@ -237,7 +240,7 @@ final class JepsenFaults {
       case Json.Obj(Map<String, Json> members) ->
           members.keySet().stream().anyMatch(this::isNode)
               ? members.keySet().stream().filter(this::isNode).toList()
-              : members.values().stream().flatMap(this::named).distinct().toList();
+              : members.values().stream().flatMap(this::namesIn).distinct().toList();
       case Json.Array(List<Json> parts)
           when !parts.isEmpty() && parts.getLast() instanceof Json.Obj nodes ->
           targets(nodes);
@@ -245,10 +248,10 @@ final class JepsenFaults {
     };
   }
 
-  private Stream<String> named(Json value) {
+  private Stream<String> namesIn(Json value) {
     return switch (value) {
       case Json.Text(String text) when isNode(text) -> Stream.of(text);
-      case Json.Array(List<Json> values) -> values.stream().flatMap(this::named);
+      case Json.Array(List<Json> values) -> values.stream().flatMap(this::namesIn);
       default -> Stream.empty();
     };
   }

@@ -66,7 +66,7 @@ public final class LegacyFaultEvents {
   }
 
   /** Returns whether a replay has repeated a stored event, which may lack the attributes. */
-  public static boolean isRepeatedBy(Event stored, Event replayed) {
+  public static boolean isReproducedBy(Event stored, Event replayed) {
     if (!replayed.isNemesis()
         || !(replayed.value() instanceof Json.Obj value)
         || FaultAttributes.read(stored.value()).isPresent()) {

@@ -23,7 +23,8 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
   public static final String RECOVERED = "recovered";
 
   /**
-   * The cluster did not recover before the timeout. The member {@link #MISSING} gives the reason.
+   * The cluster did not recover before the timeout. The member {@link #UNMET_CONDITION} gives the
+   * reason.
    */
   public static final String UNRECOVERED = "unrecovered";
 
@@ -31,10 +32,10 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
    * The member of {@link #UNRECOVERED} that describes which recovery condition was not met, and on
    * which node.
    */
-  public static final String MISSING = "missing";
+  public static final String UNMET_CONDITION = "missing";
 
   /** The member of {@link #UNRECOVERED} with the harness's own scheduling delay during the wait. */
-  public static final String LATE = "lateNanos";
+  public static final String SCHEDULING_DELAY = "lateNanos";
 
   /**
    * The member of {@link #UNRECOVERED} with the machine's load, in runnable tasks per processor.
@@ -45,7 +46,7 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
    * The member of {@link #UNRECOVERED} that says why the system is not to blame, such as a fault
    * that could not be removed. Absent if there is no such reason.
    */
-  public static final String DOUBT = "doubt";
+  public static final String INCONCLUSIVE_REASON = "doubt";
 
   /**
    * The member of {@link #RECOVERED} that lists the nodes that served no clients, which as many
@@ -84,5 +85,5 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
    * The member of {@link #EXITED} with the {@linkplain dev.faultline.checkers.About subject} of an
    * invariant violation. Present only if a simulated node detected one.
    */
-  public static final String ABOUT = "about";
+  public static final String SUBJECT = "about";
 }

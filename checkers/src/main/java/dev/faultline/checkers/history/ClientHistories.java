@@ -43,7 +43,7 @@ public final class ClientHistories extends GeneratedTextStream {
       this.history = history;
     }
 
-    private boolean isOver() {
+    private boolean isExhausted() {
       return next == history.size();
     }
 
@@ -51,23 +51,23 @@ public final class ClientHistories extends GeneratedTextStream {
       return HistoryBuilder.recordedTime(history, next);
     }
 
-    private boolean invokes() {
+    private boolean isAtInvocation() {
       return history.type(next) == EventType.INVOKE;
     }
   }
 
   private final PriorityQueue<Client> clients =
       new PriorityQueue<>(
-          Comparator.comparingLong(Client::time).thenComparing(client -> !client.invokes()));
+          Comparator.comparingLong(Client::time).thenComparing(client -> !client.isAtInvocation()));
 
-  private final ProcessNames numbers = new ProcessNames();
+  private final ProcessNames processNumbers = new ProcessNames();
   private final boolean isRenumbered;
   private int index;
-  private @Nullable Doubt doubt;
+  private @Nullable Doubt ambiguity;
 
-  private ClientHistories(List<Client> all, @Nullable Doubt doubt) {
+  private ClientHistories(List<Client> all, @Nullable Doubt ambiguity) {
     super(InputStream.nullInputStream());
-    this.doubt = doubt;
+    this.ambiguity = ambiguity;
     Map<Integer, Client> owners = new HashMap<>();
     boolean shared = false;
     for (Client client : all) {
@@ -81,14 +81,14 @@ public final class ClientHistories extends GeneratedTextStream {
       }
     }
     isRenumbered = shared;
-    all.stream().filter(client -> !client.isOver()).forEach(clients::add);
+    all.stream().filter(client -> !client.isExhausted()).forEach(clients::add);
   }
 
   static InputStream of(
       List<Path> files,
       Optional<EventOrder> order,
-      Map<String, Member> memberMapping,
-      Doubts doubts)
+      Map<String, EventMember> memberMapping,
+      Ambiguities ambiguities)
       throws IOException {
     Map<Path, History> histories = new LinkedHashMap<>();
     for (Path file : files) {
@@ -96,9 +96,9 @@ public final class ClientHistories extends GeneratedTextStream {
     }
     List<Client> clients = clientsOf(histories);
     if (histories.values().stream().anyMatch(History::isCutOff)) {
-      doubts.add(Doubts.TRUNCATED);
+      ambiguities.add(Ambiguities.TRUNCATED);
     }
-    return new ClientHistories(clients, doubtOf(clients, doubts));
+    return new ClientHistories(clients, ambiguityOf(clients, ambiguities));
   }
 
   /**
@@ -107,7 +107,7 @@ public final class ClientHistories extends GeneratedTextStream {
    * @throws HistoryFormatException if a history has no timestamps
    */
   public static History merge(Map<Path, History> histories) throws HistoryFormatException {
-    List<PlacedEvent> events = new ArrayList<>();
+    List<LocatedEvent> events = new ArrayList<>();
     Map<Integer, String> names = new HashMap<>();
 
     List<Client> clients = clientsOf(histories);
@@ -121,7 +121,7 @@ public final class ClientHistories extends GeneratedTextStream {
           names.putIfAbsent(process, history.clientName(event.process()) + " of " + client.name);
           event = event.withProcess(process);
         }
-        events.add(new PlacedEvent(event, i + 1, 1));
+        events.add(new LocatedEvent(event, i + 1, 1));
       }
     }
     return new EventOrderResolver(
@@ -129,25 +129,28 @@ public final class ClientHistories extends GeneratedTextStream {
             events,
             false,
             names,
-            doubtOf(clients, new Doubts()))
+            ambiguityOf(clients, new Ambiguities()))
         .history(Optional.of(EventOrder.TIME));
   }
 
   /** Adds the ambiguities of the clients' files and of merging them, and returns the strongest. */
-  private static @Nullable Doubt doubtOf(List<Client> clients, Doubts doubts) {
+  private static @Nullable Doubt ambiguityOf(List<Client> clients, Ambiguities ambiguities) {
     for (Client client : clients) {
-      client.history.doubt().ifPresent(doubts::add);
-      client.history.otherOrder().ifPresent(other -> doubts.add(new Doubt(other.where(), false)));
+      client.history.doubt().ifPresent(ambiguities::add);
+      client
+          .history
+          .otherOrder()
+          .ifPresent(other -> ambiguities.add(new Doubt(other.where(), false)));
     }
     LongSummaryStatistics starts =
         clients.stream()
-            .filter(client -> !client.isOver())
+            .filter(client -> !client.isExhausted())
             .mapToLong(Client::time)
             .summaryStatistics();
     if (starts.getMax() / MIN_UNIT_RATIO > Math.max(starts.getMin(), MIN_UNIX_SECONDS)) {
-      doubts.add(new Doubt("the files seem to use different clocks or units of time", true));
+      ambiguities.add(new Doubt("the files seem to use different clocks or units of time", true));
     }
-    return doubts.strongest().orElse(null);
+    return ambiguities.strongest().orElse(null);
   }
 
   private static List<Client> clientsOf(Map<Path, History> histories)
@@ -170,19 +173,19 @@ public final class ClientHistories extends GeneratedTextStream {
   }
 
   @Override
-  @Nullable String next() {
+  @Nullable String nextChunk() {
     Client client = clients.poll();
     if (client == null) {
-      String last = doubt == null ? null : Doubts.line(doubt);
-      doubt = null;
+      String last = ambiguity == null ? null : Ambiguities.toLine(ambiguity);
+      ambiguity = null;
       return last;
     }
     Event event = client.history.event(client.next).at(client.time());
     if (isRenumbered && !event.isNemesis()) {
-      event = event.withProcess(numbers.number(event.process() + " " + client.name));
+      event = event.withProcess(processNumbers.number(event.process() + " " + client.name));
     }
     client.next++;
-    if (!client.isOver()) {
+    if (!client.isExhausted()) {
       clients.add(client);
     }
     StringBuilder line = new StringBuilder();

@@ -30,9 +30,10 @@ import org.jspecify.annotations.Nullable;
  *  [{"events": [{"Read": {"variable": 0, "version": 1}}, ["r", 1, null]], "committed": true}]]
  * }</pre>
  *
- * <p>The format has no timestamps, only the order within each session; see {@link LoneCompletions}.
- * A transaction that is not marked as committed is indeterminate, because the response to its
- * commit may have been lost. Version 0 denotes the initial state, unless a transaction writes it.
+ * <p>The format has no timestamps, only the order within each session; see {@link
+ * InvocationSynthesizer}. A transaction that is not marked as committed is indeterminate, because
+ * the response to its commit may have been lost. Version 0 denotes the initial state, unless a
+ * transaction writes it.
  */
 final class DbcopSessions {
 
@@ -55,16 +56,16 @@ final class DbcopSessions {
     this.file = file;
   }
 
-  static @Nullable InputStream in(Path file, String beginning, InputStream text)
+  static @Nullable InputStream translate(Path file, String beginning, InputStream text)
       throws IOException {
     if (!beginning.contains("\"events\"") || !BEGINNING.matcher(beginning).matches()) {
       return null;
     }
     try (text) {
       byte[] bytes = text.readAllBytes();
-      Json all = JsonReader.parse(bytes, 0, bytes.length);
+      Json root = JsonReader.parse(bytes, 0, bytes.length);
       DbcopSessions sessions = new DbcopSessions(file);
-      sessions.read(all instanceof Json.Obj ? elements(all, "data") : elements(all));
+      sessions.read(root instanceof Json.Obj ? elements(root, "data") : elements(root));
       return new ByteArrayInputStream(sessions.events().getBytes(UTF_8));
     } catch (SyntaxException e) {
       throw new HistoryFormatException(
@@ -76,18 +77,18 @@ final class DbcopSessions {
     for (int i = 0; i < sessions.size(); i++) {
       List<Json> session = list(sessions.get(i), "session " + (i + 1));
       for (int j = 0; j < session.size(); j++) {
-        String where = "transaction " + (j + 1) + " of session " + (i + 1);
+        String location = "transaction " + (j + 1) + " of session " + (i + 1);
         Json committed = member(session.get(j), "committed");
         if (committed instanceof Json.Null) {
           committed = member(session.get(j), "success");
         }
         List<Json> operations = new ArrayList<>();
         for (Json event :
-            list(member(session.get(j), "events"), "the member \"events\" of " + where)) {
+            list(member(session.get(j), "events"), "the member \"events\" of " + location)) {
           // dbcop marks a statement that failed, and so neither read nor wrote anything.
           if (!Json.of(true).equals(committed)
               || !Json.of(false).equals(member(event, "success"))) {
-            operations.add(operation(event, where));
+            operations.add(operation(event, location));
           }
         }
         transactions.add(
@@ -96,20 +97,20 @@ final class DbcopSessions {
     }
   }
 
-  private List<Json> list(Json value, String what) throws HistoryFormatException {
+  private List<Json> list(Json value, String description) throws HistoryFormatException {
     if (value instanceof Json.Array(List<Json> values)) {
       return values;
     }
     throw new HistoryFormatException(
-        file, what + " is not a list", "expected dbcop sessions in JSON");
+        file, description + " is not a list", "expected dbcop sessions in JSON");
   }
 
-  private Json operation(Json event, String where) throws HistoryFormatException {
+  private Json operation(Json event, String location) throws HistoryFormatException {
     if (event instanceof Json.Array(List<Json> parts)
         && parts.size() == 3
-        && parts.getFirst() instanceof Json.Text(String word)
-        && (word.equals("r") || word.equals("w"))) {
-      return operation(word.equals("w"), parts.get(1), parts.get(2));
+        && parts.getFirst() instanceof Json.Text(String function)
+        && (function.equals("r") || function.equals("w"))) {
+      return operation(function.equals("w"), parts.get(1), parts.get(2));
     }
     if (event instanceof Json.Obj(Map<String, Json> members)) {
       Json access = members.getOrDefault("Write", members.getOrDefault("Read", event));
@@ -121,7 +122,7 @@ final class DbcopSessions {
     }
     throw new HistoryFormatException(
         file,
-        where + " has an event that is neither Read nor Write: " + JsonWriter.toString(event),
+        location + " has an event that is neither Read nor Write: " + JsonWriter.toString(event),
         "expected {\"Read\": {\"variable\": 0, \"version\": 1}} or [\"r\", 0, 1]");
   }
 
@@ -140,16 +141,16 @@ final class DbcopSessions {
     StringBuilder lines = new StringBuilder();
     transactions.sort(Comparator.comparingInt(Transaction::number));
     for (Transaction each : transactions) {
-      List<Json> found = each.operations().stream().map(this::found).toList();
+      List<Json> normalized = each.operations().stream().map(this::withInitialAsNull).toList();
       lines.append("{\"process\":").append(each.session()).append(",\"type\":");
       lines.append(each.isCommitted() ? "\"ok\"" : "\"info\"").append(",\"f\":\"txn\",\"value\":");
-      JsonWriter.append(lines, new Json.Array(found));
+      JsonWriter.append(lines, new Json.Array(normalized));
       lines.append("}\n");
     }
     return lines.toString();
   }
 
-  private Json found(Json operation) {
+  private Json withInitialAsNull(Json operation) {
     List<Json> parts = elements(operation);
     boolean isInitial =
         Json.of("r").equals(parts.getFirst())

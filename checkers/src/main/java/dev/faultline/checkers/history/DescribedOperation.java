@@ -1,6 +1,6 @@
 package dev.faultline.checkers.history;
 
-import dev.faultline.checkers.history.OperationRecords.Outcome;
+import dev.faultline.checkers.history.OperationRecords.EventPair;
 import dev.faultline.checkers.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record DescribedOperation(String f, List<String> arguments, List<String> result) {
 
-  private static final Pattern WORDS =
+  private static final Pattern DESCRIPTION =
       Pattern.compile(
           "\\s*(?<f>[A-Za-z]\\w*)\\s*\\((?<arguments>.*?)\\)"
               + "(\\s*(->|=>|=|→)\\s*(?<result>\\S.*?))?\\s*",
@@ -38,45 +38,53 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
 
   private static final String CAS = "cas";
   private static final Pattern NUMBER = Pattern.compile("0|-?[1-9]\\d{0,17}");
-  private static final List<String> NOTHING = List.of("", "nil", "null", "<nil>");
-  private static final List<String> DONE = List.of("ok", "true");
-  private static final List<String> REFUSED = List.of("fail", "false", "errversion", "errnokey");
+  private static final List<String> NULL_LITERALS = List.of("", "nil", "null", "<nil>");
+  private static final List<String> SUCCESS_RESULTS = List.of("ok", "true");
+  private static final List<String> FAILURE_RESULTS =
+      List.of("fail", "false", "errversion", "errnokey");
 
   /** Parses {@code description}, or returns null if it is not a supported operation. */
   static @Nullable DescribedOperation of(String description) {
-    Matcher words = WORDS.matcher(description);
-    if (!words.matches()) {
+    Matcher matcher = DESCRIPTION.matcher(description);
+    if (!matcher.matches()) {
       return null;
     }
-    String resultText = words.group("result") == null ? "" : words.group("result");
+    String resultText = matcher.group("result") == null ? "" : matcher.group("result");
     boolean isTuple = resultText.startsWith("(") && resultText.endsWith(")");
-    List<String> arguments = values(words.group("arguments"));
+    List<String> arguments = values(matcher.group("arguments"));
     List<String> result =
         values(isTuple ? resultText.substring(1, resultText.length() - 1) : resultText);
     if (arguments == null || result == null) {
       return null;
     }
     DescribedOperation operation =
-        new DescribedOperation(words.group("f").toLowerCase(Locale.ROOT), arguments, result);
-    return operation.isKnown() ? operation : null;
+        new DescribedOperation(matcher.group("f").toLowerCase(Locale.ROOT), arguments, result);
+    return operation.isSupported() ? operation : null;
   }
 
-  private boolean isKnown() {
-    int given = arguments.size();
+  private boolean isSupported() {
+    int argumentCount = arguments.size();
     return switch (f) {
       case "get", "read" ->
-          given <= 1
+          argumentCount <= 1
               && (result.size() == 1
-                  || (result.size() == 3 && given == 1 && NUMBER.matcher(result.get(1)).matches()));
+                  || (result.size() == 3
+                      && argumentCount == 1
+                      && NUMBER.matcher(result.get(1)).matches()));
       case "put", "set", "write" ->
           isVersioned()
               ? result.size() == 1 && NUMBER.matcher(arguments.getLast()).matches()
-              : (given == 1 || given == 2) && (result.isEmpty() || is(DONE));
-      case "append" -> (given == 1 || given == 2) && (result.isEmpty() || is(DONE));
+              : (argumentCount == 1 || argumentCount == 2)
+                  && (result.isEmpty() || resultIsOneOf(SUCCESS_RESULTS));
+      case "append" ->
+          (argumentCount == 1 || argumentCount == 2)
+              && (result.isEmpty() || resultIsOneOf(SUCCESS_RESULTS));
       case CAS ->
-          (given == 2 || given == 3)
+          (argumentCount == 2 || argumentCount == 3)
               && result.size() == 1
-              && (is(DONE) || is(REFUSED) || !NUMBER.matcher(result.getFirst()).matches());
+              && (resultIsOneOf(SUCCESS_RESULTS)
+                  || resultIsOneOf(FAILURE_RESULTS)
+                  || !NUMBER.matcher(result.getFirst()).matches());
       default -> false;
     };
   }
@@ -109,54 +117,55 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
     return reads() ? result.size() == 3 : arguments.size() == 3 && !f.equals(CAS);
   }
 
-  private boolean is(List<String> outcomes) {
+  private boolean resultIsOneOf(List<String> outcomes) {
     return outcomes.contains(result.getLast().toLowerCase(Locale.ROOT));
   }
 
   /**
    * Returns the invocation, and the completion to use if the operation returned.
    *
-   * @param ofTexts whether the history has appends, in which case all values are strings. Otherwise
-   *     a quoted number is read as a number and an empty string as null, since models use either as
-   *     the initial value.
+   * @param stringValues whether the history has appends, in which case all values are strings.
+   *     Otherwise a quoted number is read as a number and an empty string as null, since models use
+   *     either as the initial value.
    */
-  Outcome outcome(boolean ofTexts) {
-    String key = arguments.size() > written() ? arguments.getFirst() : null;
+  EventPair toEvents(boolean stringValues) {
+    String key = arguments.size() > valueCount() ? arguments.getFirst() : null;
     if (isVersioned()) {
       return versioned(Json.of(arguments.getFirst()));
     }
     String name = reads() ? "read" : f.equals(CAS) ? f : "write";
-    if (ofTexts && !f.equals(CAS)) {
+    if (stringValues && !f.equals(CAS)) {
       name = reads() ? "get" : appends() ? f : "put";
     }
     List<Json> values =
-        arguments.subList(arguments.size() - written(), arguments.size()).stream()
-            .map(value -> value(value, ofTexts))
+        arguments.subList(arguments.size() - valueCount(), arguments.size()).stream()
+            .map(value -> value(value, stringValues))
             .toList();
     Json argument =
         reads() ? Json.NULL : f.equals(CAS) ? new Json.Array(values) : values.getFirst();
     Event invocation = Event.invoke(0, name, key, argument);
-    Json answer = reads() ? value(result.getFirst(), ofTexts) : argument;
-    return new Outcome(
-        invocation, f.equals(CAS) ? condition(invocation, argument) : invocation.ok(answer));
+    Json returned = reads() ? value(result.getFirst(), stringValues) : argument;
+    return new EventPair(
+        invocation,
+        f.equals(CAS) ? conditionalCompletion(invocation, argument) : invocation.ok(returned));
   }
 
   /** Returns how many trailing arguments are values. A key may precede them. */
-  private int written() {
+  private int valueCount() {
     return reads() ? 0 : f.equals(CAS) ? 2 : 1;
   }
 
   /** Returns the equivalent etcd transaction. */
-  private Outcome versioned(Json key) {
+  private EventPair versioned(Json key) {
     if (reads()) {
-      boolean isThere = !is(List.of("errnokey"));
-      Json found = isThere ? Json.of(result.getFirst()) : Json.NULL;
+      boolean exists = !resultIsOneOf(List.of("errnokey"));
+      Json found = exists ? Json.of(result.getFirst()) : Json.NULL;
       Json version = Json.array(Json.of("if-version"), key, Json.of(Long.parseLong(result.get(1))));
       Event get = transaction(key, version, Json.array(Json.of("get"), key, Json.NULL));
       String status = result.getLast();
-      return new Outcome(
+      return new EventPair(
           get,
-          isThere && !is(DONE) && !status.isEmpty()
+          exists && !resultIsOneOf(SUCCESS_RESULTS) && !status.isEmpty()
               ? get.info(new OperationError(status, status, false))
               : get.ok(Json.array(version, Json.array(Json.of("get"), key, found))));
     }
@@ -165,7 +174,7 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
             key,
             Json.array(Json.of("if-version"), key, Json.of(Long.parseLong(arguments.getLast()))),
             Json.array(Json.of("put"), key, Json.of(arguments.get(1))));
-    return new Outcome(put, condition(put, put.value()));
+    return new EventPair(put, conditionalCompletion(put, put.value()));
   }
 
   private static Event transaction(Json key, Json... parts) {
@@ -176,21 +185,21 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
    * Returns the completion of a conditional operation: ok, fail if the condition was false, or info
    * for any other result.
    */
-  private Event condition(Event invocation, Json done) {
-    if (is(DONE)) {
-      return invocation.ok(done);
+  private Event conditionalCompletion(Event invocation, Json okValue) {
+    if (resultIsOneOf(SUCCESS_RESULTS)) {
+      return invocation.ok(okValue);
     }
-    String word = result.getLast();
-    return is(REFUSED)
-        ? invocation.fail(new OperationError(OperationError.COMPARE_FAILED, word, true))
-        : invocation.info(new OperationError(word, word, false));
+    String status = result.getLast();
+    return resultIsOneOf(FAILURE_RESULTS)
+        ? invocation.fail(new OperationError(OperationError.COMPARE_FAILED, status, true))
+        : invocation.info(new OperationError(status, status, false));
   }
 
-  private static Json value(String text, boolean ofTexts) {
-    if (!ofTexts && NUMBER.matcher(text).matches()) {
+  private static Json value(String text, boolean stringValues) {
+    if (!stringValues && NUMBER.matcher(text).matches()) {
       return Json.of(Long.parseLong(text));
     }
-    boolean isNothing = NOTHING.contains(text);
-    return isNothing && !ofTexts ? Json.NULL : Json.of(isNothing ? "" : text);
+    boolean isNull = NULL_LITERALS.contains(text);
+    return isNull && !stringValues ? Json.NULL : Json.of(isNull ? "" : text);
   }
 }

@@ -10,7 +10,7 @@ package dev.faultline.checkers.history;
 public record Doubt(String what, boolean ofValid) {
 
   /** Returns the ambiguity that the given number of indeterminate writes have no recorded value. */
-  static Doubt ofArguments(long operations) {
+  static Doubt ofMissingArguments(long operations) {
     return new Doubt(
         operations
             + (operations == 1 ? " operation" : " operations")

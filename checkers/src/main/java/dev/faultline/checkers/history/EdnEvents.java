@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Builds a history from Jepsen's operation maps.
  *
  * <p>Unlike Faultline's format, {@code jepsen.independent} stores the key inside the value, as
- * {@code [key value]}. Such values are recognized by a tuple tag or by {@link #OWN_KEY}. If the
- * file has neither, {@link IndependentKeys} detects them.
+ * {@code [key value]}. Such values are recognized by a tuple tag or by {@link #EXPLICIT_KEY}. If
+ * the file has neither, {@link IndependentKeys} detects them.
  */
 final class EdnEvents {
 
@@ -25,24 +25,24 @@ final class EdnEvents {
    * The member in which {@link HistoryExport} writes the key, or nil, if the values alone would be
    * ambiguous.
    */
-  static final String OWN_KEY = "faultline/key";
+  static final String EXPLICIT_KEY = "faultline/key";
 
   static final String TUPLE = "jepsen.independent.Tuple";
 
   /** The members that checkers read. Invalid EDN literals are tolerated in all other members. */
-  private static final List<Member> READ =
+  private static final List<EventMember> CHECKED_MEMBERS =
       List.of(
-          Member.PROCESS,
-          Member.TYPE,
-          Member.F,
-          Member.VALUE,
-          Member.ANSWER,
-          Member.KEY,
-          Member.TIME);
+          EventMember.PROCESS,
+          EventMember.TYPE,
+          EventMember.F,
+          EventMember.VALUE,
+          EventMember.ANSWER,
+          EventMember.KEY,
+          EventMember.TIME);
 
   private final String remedy;
-  private final EventMaker maker;
-  private final List<PlacedEvent> events = new ArrayList<>();
+  private final EventFactory eventFactory;
+  private final List<LocatedEvent> events = new ArrayList<>();
   private final KeyNames names = new KeyNames();
   private final IndependentKeys independent = new IndependentKeys();
   private boolean anyTag;
@@ -60,9 +60,9 @@ final class EdnEvents {
    * Creates an empty collector, with the user's mapping {@code memberMapping} from member names to
    * meanings.
    */
-  EdnEvents(String remedy, Map<String, Member> memberMapping) {
+  EdnEvents(String remedy, Map<String, EventMember> memberMapping) {
     this.remedy = remedy;
-    this.maker = new EventMaker(memberMapping, this::key, word -> word, false);
+    this.eventFactory = new EventFactory(memberMapping, this::key, word -> word, false);
   }
 
   /** Adds {@code value}, which must be the last value that {@code edn} read. */
@@ -73,45 +73,45 @@ final class EdnEvents {
       throw new SyntaxException(
           line, column, JsonWriter.toString(value) + " is not an operation", remedy);
     }
-    add(map, edn.hasTag(TUPLE), edn.mistakes(), line, column);
+    add(map, edn.hasTag(TUPLE), edn.literalErrors(), line, column);
   }
 
   /**
    * Adds the operation at {@code line} and {@code column}.
    *
    * @param isTuple whether its value is tagged as a key-value tuple
-   * @param mistakes the errors for invalid EDN literals, by member name
+   * @param literalErrors the errors for invalid EDN literals, by member name
    * @throws SyntaxException if the map is not an operation, or a member that checkers read has an
    *     invalid literal
    */
   void add(
       Map<String, Json> map,
       boolean isTuple,
-      Map<String, SyntaxException> mistakes,
+      Map<String, SyntaxException> literalErrors,
       long line,
       int column) {
     Event event;
     try {
-      event = maker.make(withValue(map));
+      event = eventFactory.create(withValue(map));
     } catch (IllegalHistoryException e) {
       throw new SyntaxException(line, column, e.problem(), e.remedy());
     }
     if (!event.isNemesis()) {
-      mistakes.forEach((name, mistake) -> {
-        if (READ.stream().anyMatch(member -> member.rank(name) >= 0)) {
-          throw mistake;
+      literalErrors.forEach((name, error) -> {
+        if (CHECKED_MEMBERS.stream().anyMatch(member -> member.rank(name) >= 0)) {
+          throw error;
         }
       });
-      independent.see(event.process(), event.type(), event.f(), event.value());
+      independent.accept(event.process(), event.type(), event.f(), event.value());
     }
-    boolean tagged = isTuple || !(map.getOrDefault(OWN_KEY, Json.NULL) instanceof Json.Null);
-    anyTag |= tagged || map.containsKey(OWN_KEY);
-    PlacedEvent placed = new PlacedEvent(event, line, column);
-    events.add(tagged && !event.isNemesis() ? placed.withOwnKey(this::key) : placed);
+    boolean tagged = isTuple || !(map.getOrDefault(EXPLICIT_KEY, Json.NULL) instanceof Json.Null);
+    anyTag |= tagged || map.containsKey(EXPLICIT_KEY);
+    LocatedEvent located = new LocatedEvent(event, line, column);
+    events.add(tagged && !event.isNemesis() ? located.withExtractedKey(this::key) : located);
   }
 
-  Doubts doubts() {
-    return maker.doubts();
+  Ambiguities ambiguities() {
+    return eventFactory.ambiguities();
   }
 
   boolean isEmpty() {
@@ -122,39 +122,43 @@ final class EdnEvents {
    * Builds the history.
    *
    * @param file the source file
-   * @param cutOff whether the file is truncated
+   * @param truncated whether the file is truncated
    * @param order the authoritative event order, if known
    * @throws HistoryFormatException if the events do not form a valid history
    */
-  History build(Path file, boolean cutOff, Optional<EventOrder> order)
+  History build(Path file, boolean truncated, Optional<EventOrder> order)
       throws HistoryFormatException {
-    if (!anyTag && independent.found()) {
-      IndependentKeys.takeOut(events, this::key);
+    if (!anyTag && independent.isDetected()) {
+      IndependentKeys.extractKeys(events, this::key);
     }
-    if (maker.inventsTimes()) {
-      events.replaceAll(PlacedEvent::withoutTime);
+    if (eventFactory.hasPartialTimes()) {
+      events.replaceAll(LocatedEvent::withoutTime);
     }
     return new EventOrderResolver(
-            file, events, cutOff, maker.processNames(), maker.doubt().orElse(null))
+            file,
+            events,
+            truncated,
+            eventFactory.processNames(),
+            eventFactory.ambiguity().orElse(null))
         .history(order);
   }
 
   /** Adds a null value to a map that has none, since Jepsen treats a missing member as nil. */
   private static Map<String, Json> withValue(Map<String, Json> map) {
-    if (map.containsKey(Member.VALUE.word())
-        || map.keySet().stream().anyMatch(name -> Member.VALUE.rank(name) >= 0)) {
+    if (map.containsKey(EventMember.VALUE.label())
+        || map.keySet().stream().anyMatch(name -> EventMember.VALUE.rank(name) >= 0)) {
       return map;
     }
-    Map<String, Json> whole = new LinkedHashMap<>(map);
-    whole.put(Member.VALUE.word(), Json.NULL);
-    return whole;
+    Map<String, Json> copy = new LinkedHashMap<>(map);
+    copy.put(EventMember.VALUE.label(), Json.NULL);
+    return copy;
   }
 
   private @Nullable String key(Json key) {
     return switch (key) {
       case Json.Null() -> null;
-      case Json.Text(String text) -> names.distinct(text, KeyNames.STRING);
-      default -> names.distinct(JsonWriter.toString(key), KeyNames.NONE);
+      case Json.Text(String text) -> names.uniqueName(text, KeyNames.STRING);
+      default -> names.uniqueName(JsonWriter.toString(key), KeyNames.NONE);
     };
   }
 }

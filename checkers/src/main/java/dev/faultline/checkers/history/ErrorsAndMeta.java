@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ErrorsAndMeta {
 
-  private static final int HEADER = 1;
+  private static final int HEADER_LONGS = 1;
 
   private final Interner<OperationError> errors = new Interner<>();
   private final Interner<List<String>> shapes = new Interner<>();
@@ -31,7 +31,7 @@ final class ErrorsAndMeta {
 
   /** Stores a record and returns its offset plus 1. */
   int add(@Nullable OperationError error, Json.@Nullable Obj meta) {
-    int place = used;
+    int offset = used;
     int shape = shapes.number(meta == null ? null : List.copyOf(meta.members().keySet()));
     append((long) errors.number(error) << Integer.SIZE | shape);
     if (meta != null) {
@@ -39,21 +39,21 @@ final class ErrorsAndMeta {
         append(values.encode(value));
       }
     }
-    return place + 1;
+    return offset + 1;
   }
 
-  @Nullable OperationError error(int extra) {
-    return extra == 0 ? null : errors.value((int) (at(extra - 1) >>> Integer.SIZE));
+  @Nullable OperationError error(int handle) {
+    return handle == 0 ? null : errors.value((int) (longAt(handle - 1) >>> Integer.SIZE));
   }
 
-  Json.@Nullable Obj meta(int extra) {
-    List<String> shape = extra == 0 ? null : shapes.value((int) at(extra - 1));
+  Json.@Nullable Obj meta(int handle) {
+    List<String> shape = handle == 0 ? null : shapes.value((int) longAt(handle - 1));
     if (shape == null) {
       return null;
     }
     Map<String, Json> members = new LinkedHashMap<>();
     for (int i = 0; i < shape.size(); i++) {
-      members.put(shape.get(i), values.decode(at(extra - 1 + HEADER + i)));
+      members.put(shape.get(i), values.decode(longAt(handle - 1 + HEADER_LONGS + i)));
     }
     return new Json.Obj(members);
   }
@@ -67,8 +67,8 @@ final class ErrorsAndMeta {
     used = Math.incrementExact(used);
   }
 
-  private long at(int place) {
-    return blocks.get(place >>> EventChunk.EVENT_BITS)[place & EventChunk.EVENT_MASK];
+  private long longAt(int offset) {
+    return blocks.get(offset >>> EventChunk.EVENT_BITS)[offset & EventChunk.EVENT_MASK];
   }
 
   /** Numbers distinct values from 0, in the order of their first appearance. Null is number 0. */
@@ -88,9 +88,9 @@ final class ErrorsAndMeta {
         return 0;
       }
       // A single lookup, because hashing a long list costs as much as parsing it.
-      Integer known = numbers.putIfAbsent(value, next);
-      if (known != null) {
-        return known;
+      Integer existing = numbers.putIfAbsent(value, next);
+      if (existing != null) {
+        return existing;
       }
       values.add(value);
       return next++;

@@ -5,7 +5,7 @@ import static dev.faultline.checkers.json.Members.member;
 import static dev.faultline.checkers.json.Members.number;
 import static dev.faultline.checkers.json.Members.text;
 
-import dev.faultline.checkers.history.OperationRecords.Outcome;
+import dev.faultline.checkers.history.OperationRecords.EventPair;
 import dev.faultline.checkers.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class EtcdRecord {
       List.of(
           Json.NULL, Json.of(0), Json.of(""), Json.of(false), Json.array(), new Json.Obj(Map.of()));
 
-  private final Doubts doubts;
+  private final Ambiguities ambiguities;
   private final Predicate<String> isIgnored;
 
   // The steps of the current operation, without and with their results.
@@ -51,8 +51,8 @@ public final class EtcdRecord {
    * Creates a converter. {@code isIgnored} accepts the names of members that the user declared
    * irrelevant.
    */
-  EtcdRecord(Doubts doubts, Predicate<String> isIgnored) {
-    this.doubts = doubts;
+  EtcdRecord(Ambiguities ambiguities, Predicate<String> isIgnored) {
+    this.ambiguities = ambiguities;
     this.isIgnored = isIgnored;
   }
 
@@ -64,9 +64,9 @@ public final class EtcdRecord {
   }
 
   /** Converts one operation, or returns null if the model has no use for it. */
-  @Nullable Outcome outcome(Json request, Json response) {
-    noteUnknownMembers(request);
-    noteUnknownMembers(response);
+  @Nullable EventPair toEvents(Json request, Json response) {
+    reportUnknownMembers(request);
+    reportUnknownMembers(response);
     requests.clear();
     results.clear();
     String type = text(request, "Type");
@@ -99,18 +99,18 @@ public final class EtcdRecord {
         return null;
       }
       default -> {
-        doubts.unchecked("an etcd request of type " + type);
+        ambiguities.addUnchecked("an etcd request of type " + type);
         return null;
       }
     }
     Event invocation = Event.invoke(0, "txn", null, new Json.Array(requests));
     if (!succeeded && rejection instanceof Json.Null) {
-      return new Outcome(invocation, invocation.info(new OperationError("error", error, false)));
+      return new EventPair(invocation, invocation.info(new OperationError("error", error, false)));
     }
     Event completion = invocation.ok(new Json.Array(results));
     // etcd does not promise that the revision in the response to a compaction is current.
     long revision = type.equals("compact") ? 0 : number(response, "Revision");
-    return new Outcome(
+    return new EventPair(
         invocation,
         revision > 0
             ? completion.with(new Json.Obj(Map.of("revision", Json.of(revision))))
@@ -140,26 +140,27 @@ public final class EtcdRecord {
     if (!failed) {
       branch(elements(txn, "OperationsOnSuccess"), response);
     }
-    List<Json> otherwise = elements(txn, "OperationsOnFailure");
+    List<Json> failureOperations = elements(txn, "OperationsOnFailure");
     if (failed
         || (response instanceof Json.Null
-            && otherwise.stream()
+            && failureOperations.stream()
                 .anyMatch(each -> !text(each, "Type").equals("range-operation")))) {
       add("else", Json.NULL, Json.NULL, TRUE);
-      branch(otherwise, response);
+      branch(failureOperations, response);
     }
   }
 
   private void branch(List<Json> operations, Json response) {
-    List<Json> answers = elements(response, "Results");
-    if (response instanceof Json.Obj && answers.size() != operations.size()) {
-      doubts.unchecked("an etcd transaction that does not have one result for each operation");
+    List<Json> operationResults = elements(response, "Results");
+    if (response instanceof Json.Obj && operationResults.size() != operations.size()) {
+      ambiguities.addUnchecked(
+          "an etcd transaction that does not have one result for each operation");
     }
     for (int i = 0; i < operations.size(); i++) {
       Json operation = operations.get(i);
-      Json answer = i < answers.size() ? answers.get(i) : Json.NULL;
+      Json result = i < operationResults.size() ? operationResults.get(i) : Json.NULL;
       switch (text(operation, "Type")) {
-        case "range-operation" -> range(required(operation, "Range"), answer);
+        case "range-operation" -> range(required(operation, "Range"), result);
         case "put-operation" -> {
           Json put = required(operation, "Put");
           add("put", member(put, "Key"), value(member(put, "Value")));
@@ -172,8 +173,8 @@ public final class EtcdRecord {
                 "delete",
                 member(required(operation, "Delete"), "Key"),
                 Json.NULL,
-                member(answer, "Deleted"));
-        default -> doubts.unchecked("an etcd operation of type " + text(operation, "Type"));
+                member(result, "Deleted"));
+        default -> ambiguities.addUnchecked("an etcd operation of type " + text(operation, "Type"));
       }
     }
   }
@@ -247,19 +248,19 @@ public final class EtcdRecord {
   private Json required(Json object, String name) {
     Json value = member(object, name);
     if (!(value instanceof Json.Obj)) {
-      doubts.unchecked("an etcd operation that lacks its member \"" + name + "\"");
+      ambiguities.addUnchecked("an etcd operation that lacks its member \"" + name + "\"");
     }
     return value;
   }
 
-  private void noteUnknownMembers(Json value) {
-    elements(value).forEach(this::noteUnknownMembers);
+  private void reportUnknownMembers(Json value) {
+    elements(value).forEach(this::reportUnknownMembers);
     if (value instanceof Json.Obj(Map<String, Json> members)) {
       members.forEach((name, content) -> {
         if (KNOWN_MEMBERS.contains(name)) {
-          noteUnknownMembers(content);
+          reportUnknownMembers(content);
         } else if (!ZERO_VALUES.contains(content) && !isIgnored.test(name)) {
-          doubts.unchecked(
+          ambiguities.addUnchecked(
               "the member \"%s\" of an etcd operation; ignore it with --member %s=nothing"
                   .formatted(name, name));
         }

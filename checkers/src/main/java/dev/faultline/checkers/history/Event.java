@@ -45,38 +45,38 @@ public record Event(
   }
 
   /** Returns a completion which states that the operation did not take effect and never will. */
-  public Event fail(OperationError why) {
-    return completion(EventType.FAIL, value, why);
+  public Event fail(OperationError cause) {
+    return completion(EventType.FAIL, value, cause);
   }
 
   /** Returns a completion which states that the outcome is unknown. */
-  public Event info(OperationError why) {
-    return completion(EventType.INFO, value, why);
+  public Event info(OperationError cause) {
+    return completion(EventType.INFO, value, cause);
   }
 
-  private Event completion(EventType end, Json result, @Nullable OperationError why) {
-    return new Event(timeNanos, process, end, f, key, result, node, why, null);
+  private Event completion(EventType completionType, Json result, @Nullable OperationError cause) {
+    return new Event(timeNanos, process, completionType, f, key, result, node, cause, null);
   }
 
-  Event with(Json.Obj extraMembers) {
-    return new Event(timeNanos, process, type, f, key, value, node, error, extraMembers);
+  Event with(Json.Obj newMeta) {
+    return new Event(timeNanos, process, type, f, key, value, node, error, newMeta);
   }
 
-  Event withProcess(int other) {
-    return new Event(timeNanos, other, type, f, key, value, node, error, meta);
+  Event withProcess(int newProcess) {
+    return new Event(timeNanos, newProcess, type, f, key, value, node, error, meta);
   }
 
-  Event by(int otherProcess, long otherNanos) {
-    return new Event(otherNanos, otherProcess, type, f, key, value, node, error, meta);
+  Event by(int newProcess, long newTimeNanos) {
+    return new Event(newTimeNanos, newProcess, type, f, key, value, node, error, meta);
   }
 
-  Event withValue(Json other) {
-    return new Event(timeNanos, process, type, f, key, other, node, error, meta);
+  Event withValue(Json newValue) {
+    return new Event(timeNanos, process, type, f, key, newValue, node, error, meta);
   }
 
   /** Returns a copy with a different timestamp. */
-  public Event at(long otherNanos) {
-    return new Event(otherNanos, process, type, f, key, value, node, error, meta);
+  public Event at(long newTimeNanos) {
+    return new Event(newTimeNanos, process, type, f, key, value, node, error, meta);
   }
 
   /** Returns whether this is a nemesis event. */

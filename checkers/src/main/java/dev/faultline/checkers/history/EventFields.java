@@ -7,45 +7,45 @@ import org.jspecify.annotations.Nullable;
 /** The members of one event or record, by their meaning. */
 @SuppressWarnings("EnumOrdinal") // Like an EnumMap, without its type checks for every event.
 final class EventFields {
-  private static final int MEANINGS = Member.values().length;
+  private static final int MEMBER_COUNT = EventMember.values().length;
 
-  private final @Nullable Json[] values = new @Nullable Json[MEANINGS];
-  private final Map<String, Json> unread;
+  private final @Nullable Json[] values = new @Nullable Json[MEMBER_COUNT];
+  private final Map<String, Json> unrecognized;
 
   /**
-   * Creates an instance without recognized members. {@code unread} must be mutable unless it is
-   * empty.
+   * Creates an instance without recognized members. {@code unrecognized} must be mutable unless it
+   * is empty.
    */
-  EventFields(Map<String, Json> unread) {
-    this.unread = unread;
+  EventFields(Map<String, Json> unrecognized) {
+    this.unrecognized = unrecognized;
   }
 
   /** Returns the unrecognized members, by name. */
-  Map<String, Json> unread() {
-    return unread;
+  Map<String, Json> unrecognized() {
+    return unrecognized;
   }
 
-  boolean has(Member member) {
+  boolean has(EventMember member) {
     return find(member) != null;
   }
 
   /** Returns the value of {@code member}, or null if it is absent. */
-  @Nullable Json find(Member member) {
+  @Nullable Json find(EventMember member) {
     return values[member.ordinal()];
   }
 
   /** Returns the value of {@code member}, or JSON null if it is absent. */
-  Json get(Member member) {
+  Json get(EventMember member) {
     Json value = values[member.ordinal()];
     return value == null ? Json.NULL : value;
   }
 
   /** Sets {@code member}, or removes it if {@code value} is null. */
-  void put(Member member, @Nullable Json value) {
+  void put(EventMember member, @Nullable Json value) {
     values[member.ordinal()] = value;
   }
 
-  void putIfAbsent(Member member, Json value) {
+  void putIfAbsent(EventMember member, Json value) {
     if (!has(member)) {
       put(member, value);
     }

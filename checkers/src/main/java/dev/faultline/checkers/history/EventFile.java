@@ -1,6 +1,6 @@
 package dev.faultline.checkers.history;
 
-import dev.faultline.checkers.json.JsonReader.Place;
+import dev.faultline.checkers.json.JsonReader.TextPosition;
 import dev.faultline.checkers.json.SyntaxException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,38 +18,39 @@ import org.jspecify.annotations.Nullable;
 final class EventFile {
 
   @FunctionalInterface
-  interface Taker {
+  interface EventConsumer {
 
     /**
-     * Accepts the event with the given index, which was parsed from {@code piece}.
+     * Accepts the event with the given index, which was parsed from {@code input}.
      *
      * @throws IllegalHistoryException if the event cannot follow the previous ones
      * @throws IOException if writing the consumer's output fails
      */
-    void take(int index, Event event, LineInput piece) throws IOException;
+    void accept(int index, Event event, LineInput input) throws IOException;
   }
 
   /**
    * The properties of a file that are known after reading it.
    *
-   * @param isCutOff whether the file is truncated
-   * @param inventsTimes whether some events had no timestamp and inherited that of an earlier event
+   * @param isTruncated whether the file is truncated
+   * @param hasPartialTimes whether some events had no timestamp and inherited that of an earlier
+   *     event
    * @param scale the unit of the timestamps
    * @param processNames the names of named processes, by number
-   * @param doubt an ambiguity that may affect the verdict, or null
+   * @param ambiguity an ambiguity that may affect the verdict, or null
    */
-  record End(
-      boolean isCutOff,
-      boolean inventsTimes,
+  record Summary(
+      boolean isTruncated,
+      boolean hasPartialTimes,
       TimeScale scale,
       Map<Integer, String> processNames,
-      @Nullable Doubt doubt) {}
+      @Nullable Doubt ambiguity) {}
 
   private static final String NO_EVENT = "member \"process\" is missing";
 
   private final Path file;
-  private final boolean isInLines;
-  private final Taker taker;
+  private final boolean isNdjson;
+  private final EventConsumer consumer;
   private final EventParser parser;
   private int index;
   private long firstNanos;
@@ -59,86 +60,92 @@ final class EventFile {
    * The pending error for an object that is not an event. Such objects are accepted as run metadata
    * before the first event and after the last.
    */
-  private @Nullable HistoryFormatException odd;
+  private @Nullable HistoryFormatException nonEventError;
 
-  private EventFile(Path file, boolean isInLines, Map<String, Member> memberMapping, Taker taker) {
+  private EventFile(
+      Path file, boolean isNdjson, Map<String, EventMember> memberMapping, EventConsumer consumer) {
     this.file = file;
-    this.isInLines = isInLines;
-    this.taker = taker;
-    this.parser = new EventParser(isInLines, memberMapping);
+    this.isNdjson = isNdjson;
+    this.consumer = consumer;
+    this.parser = new EventParser(isNdjson, memberMapping);
   }
 
   /**
-   * Passes the events of {@code file}, plain or gzipped, to {@code taker}.
+   * Passes the events of {@code file}, plain or gzipped, to {@code consumer}.
    *
-   * @param isInLines whether each event is on its own line
+   * @param isNdjson whether each event is on its own line
    * @param memberMapping the user's mapping from member names to meanings
-   * @return the file's properties, or empty if {@code onlyOrdered} is set and a timestamp decreases
+   * @return the file's properties, or empty if {@code requireOrdered} is set and a timestamp
+   *     decreases
    * @throws HistoryFormatException if the content is not a history
    * @throws IOException if reading fails, or the taker fails to write
    */
-  static Optional<End> read(
+  static Optional<Summary> read(
       Path file,
-      boolean isInLines,
-      boolean onlyOrdered,
-      Map<String, Member> memberMapping,
-      Taker taker)
+      boolean isNdjson,
+      boolean requireOrdered,
+      Map<String, EventMember> memberMapping,
+      EventConsumer consumer)
       throws IOException {
     try (HistoryInput in = HistoryReader.open(file)) {
-      LineInput pieces = new LineInput(in);
-      EventFile events = new EventFile(file, isInLines, memberMapping, taker);
-      while (isInLines ? pieces.next() : pieces.nextObject(file)) {
+      LineInput input = new LineInput(in);
+      EventFile events = new EventFile(file, isNdjson, memberMapping, consumer);
+      while (isNdjson ? input.next() : input.nextObject(file)) {
         // Editors and shells leave blank lines.
-        if (!pieces.isBlank() && !events.read(pieces, onlyOrdered)) {
+        if (!input.isBlank() && !events.read(input, requireOrdered)) {
           return Optional.empty();
         }
       }
-      if (events.odd != null && events.index == 0) {
-        throw events.odd;
+      if (events.nonEventError != null && events.index == 0) {
+        throw events.nonEventError;
       }
-      EventMaker maker = events.parser.maker();
+      EventFactory eventFactory = events.parser.eventFactory();
       return Optional.of(
-          new End(
-              events.torn || pieces.isCutOff() || in.isCutOff(),
-              maker.inventsTimes(),
-              TimeScale.of(events.firstNanos, maker.timeNanos(), events.index),
-              maker.processNames(),
-              maker.doubt().orElse(null)));
+          new Summary(
+              events.torn || input.isTruncated() || in.isTruncated(),
+              eventFactory.hasPartialTimes(),
+              TimeScale.of(events.firstNanos, eventFactory.timeNanos(), events.index),
+              eventFactory.processNames(),
+              eventFactory.ambiguity().orElse(null)));
     }
   }
 
   /**
-   * Processes one object. Returns false if {@code onlyOrdered} is set and its timestamp decreases.
+   * Processes one object. Returns false if {@code requireOrdered} is set and its timestamp
+   * decreases.
    */
-  private boolean read(LineInput piece, boolean onlyOrdered) throws IOException {
+  private boolean read(LineInput input, boolean requireOrdered) throws IOException {
     try {
-      long before = parser.maker().timeNanos();
-      Event event = parser.parse(piece.bytes(), piece.length());
+      long before = parser.eventFactory().timeNanos();
+      Event event = parser.parse(input.bytes(), input.length());
       if (event == null) {
-        odd = odd != null ? odd : piece.malformed(file, 1, 1, NO_EVENT, EventMaker.REQUIRED);
+        nonEventError =
+            nonEventError != null
+                ? nonEventError
+                : input.malformed(file, 1, 1, NO_EVENT, EventFactory.REQUIRED_MEMBERS_HINT);
         return true;
       }
-      if (odd != null && index > 0) {
-        throw odd;
+      if (nonEventError != null && index > 0) {
+        throw nonEventError;
       }
-      odd = null;
-      if (onlyOrdered && event.timeNanos() < before) {
+      nonEventError = null;
+      if (requireOrdered && event.timeNanos() < before) {
         return false;
       }
-      taker.take(index, event, piece);
+      consumer.accept(index, event, input);
       firstNanos = index == 0 ? event.timeNanos() : firstNanos;
       index = Math.incrementExact(index);
     } catch (SyntaxException e) {
-      boolean isTorn = !piece.isTerminated() && piece.bytes()[0] == '{';
+      boolean isTorn = !input.isTerminated() && input.bytes()[0] == '{';
       if (e.hasRemedy() || !isTorn || parser.isClosed()) {
-        throw piece.malformed(file, e, remedy(piece));
+        throw input.malformed(file, e, remedy(input));
       }
       torn = true;
     } catch (IllegalHistoryException e) {
-      Place place = parser.placeOf(e.member());
-      throw piece.malformed(file, place.line(), place.column(), e.problem(), e.remedy());
+      TextPosition position = parser.positionOf(e.member());
+      throw input.malformed(file, position.line(), position.column(), e.problem(), e.remedy());
     } catch (ArithmeticException e) {
-      throw piece.malformed(
+      throw input.malformed(
           file, 1, 1, "more than 2,147,483,647 events", "split the history by key");
     }
     return true;
@@ -148,11 +155,13 @@ final class EventFile {
    * Returns the advice for a JSON syntax error. If the file does not start like JSON, it lists the
    * supported formats.
    */
-  private String remedy(LineInput piece) {
-    if (!isInLines) {
+  private String remedy(LineInput input) {
+    if (!isNdjson) {
       return "each event must be a JSON object";
     }
-    boolean foreign = index == 0 && piece.bytes()[0] != '{';
-    return foreign ? HistoryFormat.KNOWN : "each line of a history must be one JSON object";
+    boolean foreign = index == 0 && input.bytes()[0] != '{';
+    return foreign
+        ? HistoryFormat.SUPPORTED_FORMATS_HINT
+        : "each line of a history must be one JSON object";
   }
 }

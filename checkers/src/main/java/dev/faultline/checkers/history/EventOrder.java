@@ -14,21 +14,21 @@ public enum EventOrder {
    */
   TIME("time");
 
-  private final String word;
+  private final String label;
 
-  EventOrder(String word) {
-    this.word = word;
+  EventOrder(String label) {
+    this.label = label;
   }
 
-  public String word() {
-    return word;
+  public String label() {
+    return label;
   }
 
-  public static Optional<EventOrder> named(String word) {
-    return Arrays.stream(values()).filter(order -> order.word.equals(word)).findFirst();
+  public static Optional<EventOrder> fromLabel(String label) {
+    return Arrays.stream(values()).filter(order -> order.label.equals(label)).findFirst();
   }
 
-  public static List<String> words() {
-    return Arrays.stream(values()).map(EventOrder::word).toList();
+  public static List<String> labels() {
+    return Arrays.stream(values()).map(EventOrder::label).toList();
   }
 }

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 record EventOrderResolver(
     Path file,
-    List<PlacedEvent> events,
-    boolean cutOff,
+    List<LocatedEvent> events,
+    boolean truncated,
     Map<Integer, String> processNames,
-    @Nullable Doubt doubt) {
+    @Nullable Doubt ambiguity) {
 
   /**
    * Builds the history.
@@ -42,73 +42,81 @@ record EventOrderResolver(
    * @throws HistoryFormatException if the events do not form a valid history
    */
   History history(Optional<EventOrder> chosen) throws HistoryFormatException {
-    if (LoneCompletions.are(events)) {
+    if (InvocationSynthesizer.isApplicable(events)) {
       return ofCompletions(chosen);
     }
     if (chosen.equals(Optional.of(EventOrder.TIME))) {
-      return inTime(byTime());
+      return inTimestampOrder(byTime());
     }
-    int back = firstBack();
-    HistoryBuilder inFile =
-        filled(events, back < 0 ? new HistoryBuilder() : HistoryBuilder.ofAnyTimes());
-    return inFile.build(
-        cutOff, back < 0 || chosen.isPresent() ? null : otherOrder(back), processNames, doubt);
+    int regressionIndex = firstTimeRegression();
+    HistoryBuilder inFileOrder =
+        appendAll(
+            events,
+            regressionIndex < 0 ? new HistoryBuilder() : HistoryBuilder.allowingUnorderedTimes());
+    return inFileOrder.build(
+        truncated,
+        regressionIndex < 0 || chosen.isPresent() ? null : otherOrder(regressionIndex),
+        processNames,
+        ambiguity);
   }
 
   private History ofCompletions(Optional<EventOrder> chosen) throws HistoryFormatException {
-    Doubt assumed = doubt == null && cutOff ? Doubts.TRUNCATED : doubt;
-    History atOnce =
-        filled(LoneCompletions.atOnce(events), new HistoryBuilder())
-            .build(cutOff, null, processNames, assumed);
+    Doubt effectiveAmbiguity = ambiguity == null && truncated ? Ambiguities.TRUNCATED : ambiguity;
+    History concurrent =
+        appendAll(InvocationSynthesizer.allConcurrent(events), new HistoryBuilder())
+            .build(truncated, null, processNames, effectiveAmbiguity);
     OtherOrder other =
         chosen.isPresent()
             ? null
             : new OtherOrder(
-                atOnce,
+                concurrent,
                 "no operation has a start time, so by their timestamps all may have been concurrent");
     return chosen.equals(Optional.of(EventOrder.TIME))
-        ? atOnce
-        : filled(LoneCompletions.inTurn(events), new HistoryBuilder())
-            .build(cutOff, other, processNames, assumed);
+        ? concurrent
+        : appendAll(InvocationSynthesizer.inProcessOrder(events), new HistoryBuilder())
+            .build(truncated, other, processNames, effectiveAmbiguity);
   }
 
   /**
    * Returns the history in timestamp order, or null if that order is impossible or equivalent to
    * the file order.
    */
-  private @Nullable OtherOrder otherOrder(int back) {
+  private @Nullable OtherOrder otherOrder(int regressionIndex) {
     int[] byTime = byTime();
     try {
-      return hasSamePrecedence(byTime) ? null : new OtherOrder(inTime(byTime), where(back));
+      return hasSamePrecedence(byTime)
+          ? null
+          : new OtherOrder(inTimestampOrder(byTime), describeRegression(regressionIndex));
     } catch (HistoryFormatException unused) {
       return null;
     }
   }
 
-  private History inTime(int[] byTime) throws HistoryFormatException {
+  private History inTimestampOrder(int[] byTime) throws HistoryFormatException {
     HistoryBuilder builder;
     try {
-      builder = filled(Arrays.stream(byTime).mapToObj(events::get).toList(), new HistoryBuilder());
+      builder =
+          appendAll(Arrays.stream(byTime).mapToObj(events::get).toList(), new HistoryBuilder());
     } catch (HistoryFormatException unused) {
-      builder = filled(apart(byTime), new HistoryBuilder());
+      builder = appendAll(splitOverlappingCalls(byTime), new HistoryBuilder());
     }
-    return builder.build(cutOff, null, processNames, doubt);
+    return builder.build(truncated, null, processNames, ambiguity);
   }
 
-  private HistoryBuilder filled(List<PlacedEvent> ordered, HistoryBuilder builder)
+  private HistoryBuilder appendAll(List<LocatedEvent> ordered, HistoryBuilder builder)
       throws HistoryFormatException {
-    for (PlacedEvent placed : ordered) {
+    for (LocatedEvent located : ordered) {
       try {
-        int unused = builder.append(placed.event());
+        int unused = builder.append(located.event());
       } catch (IllegalHistoryException e) {
         throw new HistoryFormatException(
-            file, placed.line(), placed.column(), e.problem(), e.remedy());
+            file, located.line(), located.column(), e.problem(), e.remedy());
       }
     }
     return builder;
   }
 
-  private int firstBack() {
+  private int firstTimeRegression() {
     long last = 0;
     for (int i = 0; i < events.size(); i++) {
       long nanos = events.get(i).event().timeNanos();
@@ -120,7 +128,7 @@ record EventOrderResolver(
     return -1;
   }
 
-  private String where(int back) {
+  private String describeRegression(int regressionIndex) {
     TimeScale scale =
         TimeScale.of(
             events.getFirst().event().timeNanos(),
@@ -129,9 +137,9 @@ record EventOrderResolver(
     return String.format(
         Locale.ROOT,
         "line %s: time goes back from %.3f s to %.3f s",
-        events.get(back).line(),
-        back == 0 ? 0 : scale.nanos(event(back - 1).timeNanos()) / 1e9,
-        scale.nanos(event(back).timeNanos()) / 1e9);
+        events.get(regressionIndex).line(),
+        regressionIndex == 0 ? 0 : scale.toNanos(event(regressionIndex - 1).timeNanos()) / 1e9,
+        scale.toNanos(event(regressionIndex).timeNanos()) / 1e9);
   }
 
   /**
@@ -140,21 +148,21 @@ record EventOrderResolver(
    * allows.
    */
   private int[] byTime() {
-    Comparator<Integer> inTime = Comparator.comparingLong(i -> event(i).timeNanos());
-    List<Integer> places = IntStream.range(0, events.size()).boxed().sorted(inTime).toList();
-    int[] ranks = new int[places.size()];
+    Comparator<Integer> byTimestamp = Comparator.comparingLong(i -> event(i).timeNanos());
+    List<Integer> indexes = IntStream.range(0, events.size()).boxed().sorted(byTimestamp).toList();
+    int[] ranks = new int[indexes.size()];
     Map<Integer, Integer> last = new HashMap<>();
-    for (int i : places) { // Events with equal timestamps need not be adjacent in the file.
+    for (int i : indexes) { // Events with equal timestamps need not be adjacent in the file.
       Integer before = last.put(event(i).process(), i);
-      boolean isAtOnce = before != null && event(before).timeNanos() == event(i).timeNanos();
-      ranks[i] = invokes(i) && !isAtOnce ? -1 : 0;
-      if (before != null && !isAtOnce && !invokes(before)) {
+      boolean isSimultaneous = before != null && event(before).timeNanos() == event(i).timeNanos();
+      ranks[i] = isInvocation(i) && !isSimultaneous ? -1 : 0;
+      if (before != null && !isSimultaneous && !isInvocation(before)) {
         ranks[before] = 1;
       }
     }
-    last.values().stream().filter(i -> !invokes(i)).forEach(i -> ranks[i] = 1);
-    return places.stream()
-        .sorted(inTime.thenComparingInt(i -> ranks[i]))
+    last.values().stream().filter(i -> !isInvocation(i)).forEach(i -> ranks[i] = 1);
+    return indexes.stream()
+        .sorted(byTimestamp.thenComparingInt(i -> ranks[i]))
         .mapToInt(i -> i)
         .toArray();
   }
@@ -165,35 +173,35 @@ record EventOrderResolver(
    * the first n completions are the same set in both.
    */
   private boolean hasSamePrecedence(int[] other) {
-    int[] overBefore = new int[other.length];
-    int over = 0;
+    int[] completedBefore = new int[other.length];
+    int completed = 0;
     for (int i : other) {
-      overBefore[i] = over;
-      over += ends(i) ? 1 : 0;
+      completedBefore[i] = completed;
+      completed += isDefiniteCompletion(i) ? 1 : 0;
     }
-    over = 0;
+    completed = 0;
     int highest = -1;
     for (int i = 0; i < other.length; i++) {
-      if (ends(i)) {
-        over++;
-        highest = Math.max(highest, overBefore[i]);
-      } else if (invokes(i) && (overBefore[i] != over || highest != over - 1)) {
+      if (isDefiniteCompletion(i)) {
+        completed++;
+        highest = Math.max(highest, completedBefore[i]);
+      } else if (isInvocation(i) && (completedBefore[i] != completed || highest != completed - 1)) {
         return false;
       }
     }
     return true;
   }
 
-  private Event event(int place) {
-    return events.get(place).event();
+  private Event event(int index) {
+    return events.get(index).event();
   }
 
-  private boolean invokes(int place) {
-    return event(place).type() == EventType.INVOKE;
+  private boolean isInvocation(int index) {
+    return event(index).type() == EventType.INVOKE;
   }
 
-  private boolean ends(int place) {
-    EventType type = event(place).type();
+  private boolean isDefiniteCompletion(int index) {
+    EventType type = event(index).type();
     return type == EventType.OK || type == EventType.FAIL;
   }
 
@@ -202,25 +210,25 @@ record EventOrderResolver(
    * An operation that starts while its client is waiting for another, as with pipelining clients,
    * is assigned a new process.
    */
-  private List<PlacedEvent> apart(int[] byTime) throws HistoryFormatException {
-    History inFile = filled(events, HistoryBuilder.ofAnyTimes()).build();
+  private List<LocatedEvent> splitOverlappingCalls(int[] byTime) throws HistoryFormatException {
+    History inFileOrder = appendAll(events, HistoryBuilder.allowingUnorderedTimes()).build();
     ProcessNames numbers = new ProcessNames();
-    events.forEach(placed -> numbers.take(placed.event().process()));
+    events.forEach(located -> numbers.reserve(located.event().process()));
     Set<Integer> waiting = new HashSet<>();
-    Map<Integer, Integer> own = new HashMap<>();
-    List<PlacedEvent> apart = new ArrayList<>(byTime.length);
+    Map<Integer, Integer> reassigned = new HashMap<>();
+    List<LocatedEvent> result = new ArrayList<>(byTime.length);
     for (int i : byTime) {
       int process = event(i).process();
-      int invocation = invokes(i) ? i : inFile.counterpart(i);
-      if (!invokes(i)) {
-        if (!own.containsKey(invocation)) {
+      int invocation = isInvocation(i) ? i : inFileOrder.counterpart(i);
+      if (!isInvocation(i)) {
+        if (!reassigned.containsKey(invocation)) {
           waiting.remove(process);
         }
       } else if (!waiting.add(process)) {
-        own.put(i, numbers.number(own.size() + " more"));
+        reassigned.put(i, numbers.number(reassigned.size() + " more"));
       }
-      apart.add(events.get(i).withProcess(own.getOrDefault(invocation, process)));
+      result.add(events.get(i).withProcess(reassigned.getOrDefault(invocation, process)));
     }
-    return apart;
+    return result;
   }
 }

@@ -2,7 +2,7 @@ package dev.faultline.checkers.history;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
-import dev.faultline.checkers.json.JsonReader.Place;
+import dev.faultline.checkers.json.JsonReader.TextPosition;
 import dev.faultline.checkers.json.SyntaxException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ final class EventParser {
 
   private final JsonReader json = new JsonReader();
 
-  private final EventMaker maker;
+  private final EventFactory eventFactory;
   private final boolean isIndexed;
   private boolean closed;
   private long index = -1;
@@ -23,9 +23,10 @@ final class EventParser {
    * @param isIndexed whether the member {@code index}, if present, must increase. Files from other
    *     tools may omit or reorder events.
    */
-  EventParser(boolean isIndexed, Map<String, Member> given) {
+  EventParser(boolean isIndexed, Map<String, EventMember> memberMapping) {
     this.isIndexed = isIndexed;
-    this.maker = new EventMaker(given, IndependentKeys::name, EventWords::plain, false);
+    this.eventFactory =
+        new EventFactory(memberMapping, IndependentKeys::name, EventSyntax::normalize, false);
   }
 
   /**
@@ -43,19 +44,19 @@ final class EventParser {
     json.expectEnd();
     checkIndex(members);
     try {
-      return maker.make(members);
+      return eventFactory.create(members);
     } catch (IllegalHistoryException e) {
-      if (maker.isEvent(members)) {
+      if (eventFactory.isEvent(members)) {
         throw e;
       }
-      maker.doubts().readLine(members);
+      eventFactory.ambiguities().readLine(members);
       return null;
     }
   }
 
   /** Returns the event builder, which holds the state accumulated over all events. */
-  EventMaker maker() {
-    return maker;
+  EventFactory eventFactory() {
+    return eventFactory;
   }
 
   /**
@@ -66,8 +67,8 @@ final class EventParser {
   }
 
   /** Returns the position of the value of {@code member} in the last parsed object. */
-  Place placeOf(String member) {
-    return json.placeOf(member, -1);
+  TextPosition positionOf(String member) {
+    return json.positionOf(member, -1);
   }
 
   /**
@@ -75,14 +76,14 @@ final class EventParser {
    * lines were reordered.
    */
   private void checkIndex(Map<String, Json> members) {
-    if (isIndexed && members.get("index") instanceof Json.Int(long given)) {
-      if (given <= index) {
+    if (isIndexed && members.get("index") instanceof Json.Int(long eventIndex)) {
+      if (eventIndex <= index) {
         throw new IllegalHistoryException(
             "index",
-            "index is " + given + " after " + index,
+            "index is " + eventIndex + " after " + index,
             "events must be in the order in which they happened: sort the lines by index, or omit the index");
       }
-      index = given;
+      index = eventIndex;
     }
   }
 }

@@ -27,16 +27,16 @@ public enum EventType {
    * Parses a type name, ignoring case, surrounding whitespace and a leading colon. Returns null if
    * it is unknown.
    */
-  static @Nullable EventType named(String word) {
-    return switch (word) {
+  static @Nullable EventType fromLabel(String label) {
+    return switch (label) {
       case "invoke" -> INVOKE;
       case "ok" -> OK;
       case "fail" -> FAIL;
       case "info" -> INFO;
       default -> {
-        String plain = EventWords.plain(word);
+        String normalized = EventSyntax.normalize(label);
         for (EventType type : ALL) {
-          if (type.word.equalsIgnoreCase(plain)) {
+          if (type.word.equalsIgnoreCase(normalized)) {
             yield type;
           }
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 abstract class GeneratedTextStream extends InputStream {
 
   private final InputStream source;
-  private byte[] piece = new byte[0];
+  private byte[] chunk = new byte[0];
   private int position;
 
   /** Creates a stream. Closing it also closes {@code source}. */
@@ -19,11 +19,11 @@ abstract class GeneratedTextStream extends InputStream {
   }
 
   /** Returns the next piece of text, or null at the end. */
-  abstract @Nullable String next() throws IOException;
+  abstract @Nullable String nextChunk() throws IOException;
 
   @Override
   public final int read() throws IOException {
-    return isMore() ? piece[position++] & 0xff : -1;
+    return fillBuffer() ? chunk[position++] & 0xff : -1;
   }
 
   @Override
@@ -31,11 +31,11 @@ abstract class GeneratedTextStream extends InputStream {
     if (length == 0) {
       return 0;
     }
-    if (!isMore()) {
+    if (!fillBuffer()) {
       return -1;
     }
-    int count = Math.min(length, piece.length - position);
-    System.arraycopy(piece, position, into, start, count);
+    int count = Math.min(length, chunk.length - position);
+    System.arraycopy(chunk, position, into, start, count);
     position += count;
     return count;
   }
@@ -45,13 +45,13 @@ abstract class GeneratedTextStream extends InputStream {
     source.close();
   }
 
-  private boolean isMore() throws IOException {
-    while (position == piece.length) {
-      String next = next();
+  private boolean fillBuffer() throws IOException {
+    while (position == chunk.length) {
+      String next = nextChunk();
       if (next == null) {
         return false;
       }
-      piece = next.getBytes(UTF_8);
+      chunk = next.getBytes(UTF_8);
       position = 0;
     }
     return true;

@@ -24,11 +24,11 @@ public interface History {
   }
 
   /**
-   * Returns the index of the event at position {@code place} of the original recording, or -1 if
+   * Returns the index of the event at position {@code position} of the original recording, or -1 if
    * this history does not contain it.
    */
-  default int indexOf(int place) {
-    return place >= 0 && place < size() ? place : -1;
+  default int indexOf(int position) {
+    return position >= 0 && position < size() ? position : -1;
   }
 
   /**

@@ -41,8 +41,8 @@ public final class HistoryBuilder {
   /** Functions for which some argument was recorded only in the completion. */
   private final Set<String> withLateArgument = new HashSet<>();
 
-  private final Pairing pairing;
-  private final boolean anyTimes;
+  private final InvocationMatcher pairing;
+  private final boolean allowsUnorderedTimes;
   private boolean realTimeOrder = true;
   private int size;
 
@@ -51,16 +51,16 @@ public final class HistoryBuilder {
     this(false);
   }
 
-  private HistoryBuilder(boolean anyTimes) {
-    this.anyTimes = anyTimes;
-    pairing = new Pairing(anyTimes);
+  private HistoryBuilder(boolean allowsUnorderedTimes) {
+    this.allowsUnorderedTimes = allowsUnorderedTimes;
+    pairing = new InvocationMatcher(allowsUnorderedTimes);
   }
 
   /**
    * Returns a builder that accepts decreasing timestamps. Its history {@linkplain History#hasTimes
    * has no usable timestamps}, since they do not reflect the order.
    */
-  static HistoryBuilder ofAnyTimes() {
+  static HistoryBuilder allowingUnorderedTimes() {
     return new HistoryBuilder(true);
   }
 
@@ -91,7 +91,7 @@ public final class HistoryBuilder {
     if ((index & DEADLINE_MASK) == DEADLINE_MASK) {
       ReadDeadline.check();
     }
-    Pairing.Waiting invoked = pairing.take(index, event);
+    InvocationMatcher.PendingInvocation invoked = pairing.accept(index, event);
     int counterpart = invoked == null ? -1 : invoked.index();
     int slot = index & EventChunk.EVENT_MASK;
     if (slot == 0) {
@@ -112,7 +112,7 @@ public final class HistoryBuilder {
       chunks.get(counterpart >>> EventChunk.EVENT_BITS)
               .counterparts[counterpart & EventChunk.EVENT_MASK] =
           index;
-      takeArgument(counterpart, event);
+      backfillArgument(counterpart, event);
     }
     size = Math.incrementExact(size);
     return index;
@@ -122,7 +122,7 @@ public final class HistoryBuilder {
    * Copies a missing argument from the completion to its invocation. Some clients choose the value
    * to write only after the operation was invoked.
    */
-  private void takeArgument(int invocation, Event completion) {
+  private void backfillArgument(int invocation, Event completion) {
     EventChunk chunk = chunks.get(invocation >>> EventChunk.EVENT_BITS);
     int slot = invocation & EventChunk.EVENT_MASK;
     if (chunk.values[slot] == ValuePool.NULL
@@ -137,28 +137,29 @@ public final class HistoryBuilder {
   /** Returns false for null and for mere acknowledgements, such as a boolean or "ok". */
   private static boolean isArgument(Json value) {
     return !(value instanceof Json.Null || value instanceof Json.Bool)
-        && !(value instanceof Json.Text(String word) && word.equalsIgnoreCase("ok"));
+        && !(value instanceof Json.Text(String text) && text.equalsIgnoreCase("ok"));
   }
 
   /**
    * Returns an ambiguity if arguments are recorded only in completions and some indeterminate
    * operations therefore lack one. Otherwise returns null.
    */
-  private @Nullable Doubt missingArgumentDoubt() {
+  private @Nullable Doubt missingArgumentAmbiguity() {
     if (withLateArgument.isEmpty()) {
       return null;
     }
-    History all = new Columns(null, false, TimeScale.NANOS, false, null, Map.of(), null);
+    History history = new Columns(null, false, TimeScale.NANOS, false, null, Map.of(), null);
     long missingArguments = 0;
     for (int i = 0; i < size; i++) {
-      if (all.type(i) == EventType.INVOKE
-          && all.value(i) instanceof Json.Null
-          && withLateArgument.contains(all.f(i))
-          && (all.counterpart(i) < 0 || all.type(all.counterpart(i)) == EventType.INFO)) {
+      if (history.type(i) == EventType.INVOKE
+          && history.value(i) instanceof Json.Null
+          && withLateArgument.contains(history.f(i))
+          && (history.counterpart(i) < 0
+              || history.type(history.counterpart(i)) == EventType.INFO)) {
         missingArguments++;
       }
     }
-    return missingArguments == 0 ? null : Doubt.ofArguments(missingArguments);
+    return missingArguments == 0 ? null : Doubt.ofMissingArguments(missingArguments);
   }
 
   /**
@@ -174,7 +175,7 @@ public final class HistoryBuilder {
       kind = kinds.size();
       ofType.put(key, kind);
       kinds.add(new Kind(function, event.f(), event.node(), event.type()));
-      withArgument.set(kind, EventMaker.needsArgument(event.f()));
+      withArgument.set(kind, EventFactory.needsArgument(event.f()));
     }
     return kind;
   }
@@ -187,13 +188,13 @@ public final class HistoryBuilder {
   /**
    * Builds the history with additional properties.
    *
-   * @param cutOff whether the source file {@linkplain History#isCutOff is truncated}
+   * @param truncated whether the source file {@linkplain History#isCutOff is truncated}
    * @param otherOrder the {@linkplain History#otherOrder timestamp order} if it differs, or null
    * @param processNames the names of named processes, by number
    * @param doubt an ambiguity in the input, or null
    */
   History build(
-      boolean cutOff,
+      boolean truncated,
       @Nullable OtherOrder otherOrder,
       Map<Integer, String> processNames,
       @Nullable Doubt doubt) {
@@ -201,25 +202,25 @@ public final class HistoryBuilder {
         size == 0
             ? TimeScale.NANOS
             : TimeScale.of(chunks.getFirst().times[0], lastTimeNanos(), size);
-    boolean timed = !anyTimes && lastTimeNanos() > 0;
+    boolean timed = !allowsUnorderedTimes && lastTimeNanos() > 0;
     return new Columns(
         null,
         timed,
         scale,
-        cutOff,
+        truncated,
         otherOrder,
         processNames,
-        doubt == null ? missingArgumentDoubt() : doubt);
+        doubt == null ? missingArgumentAmbiguity() : doubt);
   }
 
   /**
    * Builds an excerpt of a longer history. This builder must not be used afterwards.
    *
-   * @param places the position of each event in the longer history, ascending
+   * @param positions the position of each event in the longer history, ascending
    * @param timed whether the longer history has timestamps
    */
-  public History buildExcerpt(int[] places, boolean timed) {
-    int[] used = places.length == size ? places : Arrays.copyOf(places, size);
+  public History buildExcerpt(int[] positions, boolean timed) {
+    int[] used = positions.length == size ? positions : Arrays.copyOf(positions, size);
     return new Columns(used, timed, TimeScale.NANOS, false, null, Map.of(), null);
   }
 
@@ -236,27 +237,27 @@ public final class HistoryBuilder {
   private final class Columns implements History {
 
     private final EventChunk[] all = chunks.toArray(new EventChunk[0]);
-    private final int @Nullable [] places;
+    private final int @Nullable [] positions;
     private final boolean timed;
     private final TimeScale scale;
-    private final boolean cutOff;
+    private final boolean truncated;
     private final @Nullable OtherOrder otherOrder;
     private final Map<Integer, String> processNames;
     private final @Nullable Doubt doubt;
 
     private Columns(
-        int @Nullable [] places,
+        int @Nullable [] positions,
         boolean timed,
         TimeScale scale,
-        boolean cutOff,
+        boolean truncated,
         @Nullable OtherOrder otherOrder,
         Map<Integer, String> processNames,
         @Nullable Doubt doubt) {
       this.doubt = doubt;
-      this.places = places;
+      this.positions = positions;
       this.timed = timed;
       this.scale = scale;
-      this.cutOff = cutOff;
+      this.truncated = truncated;
       this.otherOrder = otherOrder;
       this.processNames = Map.copyOf(processNames);
     }
@@ -285,12 +286,12 @@ public final class HistoryBuilder {
     @Override
     public int place(int index) {
       Objects.checkIndex(index, size);
-      return places == null ? index : places[index];
+      return positions == null ? index : positions[index];
     }
 
     @Override
-    public int indexOf(int place) {
-      int index = places == null ? place : Arrays.binarySearch(places, place);
+    public int indexOf(int position) {
+      int index = positions == null ? position : Arrays.binarySearch(positions, position);
       return index >= 0 && index < size ? index : -1;
     }
 
@@ -306,7 +307,7 @@ public final class HistoryBuilder {
 
     @Override
     public boolean isCutOff() {
-      return cutOff;
+      return truncated;
     }
 
     @Override
@@ -330,7 +331,7 @@ public final class HistoryBuilder {
 
     @Override
     public long recordedNanos(int index) {
-      return scale.nanos(chunk(index).times[index & EventChunk.EVENT_MASK]);
+      return scale.toNanos(chunk(index).times[index & EventChunk.EVENT_MASK]);
     }
 
     @Override
@@ -403,8 +404,8 @@ public final class HistoryBuilder {
     }
 
     private int extra(int index) {
-      int[] places = chunk(index).extras;
-      return places == null ? 0 : places[index & EventChunk.EVENT_MASK];
+      int[] handles = chunk(index).extras;
+      return handles == null ? 0 : handles[index & EventChunk.EVENT_MASK];
     }
 
     private EventChunk chunk(int index) {

@@ -33,11 +33,11 @@ public final class HistoryExport {
    */
   public static void write(History history, HistoryFormat format, Path file) throws IOException {
     if (format != HistoryFormat.NDJSON && format != HistoryFormat.EDN) {
-      throw new IllegalArgumentException("histories are not written as " + format.word());
+      throw new IllegalArgumentException("histories are not written as " + format.label());
     }
     try (Writer out = Files.newBufferedWriter(file)) {
       StringBuilder line = new StringBuilder();
-      boolean withKeys = format == HistoryFormat.EDN && EdnLines.mayMislead(history);
+      boolean withKeys = format == HistoryFormat.EDN && EdnLines.needsExplicitKeys(history);
       for (int i = 0; i < history.size(); i++) {
         if (!history.hasRealTimeOrder() && history.type(i) == EventType.INVOKE) {
           continue; // Invocations would state an order that was never observed.
@@ -51,7 +51,7 @@ public final class HistoryExport {
         out.append(line);
       }
       if (format == HistoryFormat.NDJSON) {
-        out.append(history.doubt().map(Doubts::line).orElse(""));
+        out.append(history.doubt().map(Ambiguities::toLine).orElse(""));
       }
     }
   }
@@ -68,7 +68,7 @@ public final class HistoryExport {
   static final class EdnLines {
 
     /** The length of a micro-operation: function, key and value. */
-    private static final int MICRO_OPERATION = 3;
+    private static final int MICRO_OPERATION_LENGTH = 3;
 
     private static final List<String> FUNCTIONS =
         List.of("r", "w", "append", "insert", "delete", "scan", "rp");
@@ -79,24 +79,24 @@ public final class HistoryExport {
      * Returns whether a reader would infer the wrong keys from the exported values of {@code
      * history}.
      */
-    static boolean mayMislead(History history) {
-      IndependentKeys guess = new IndependentKeys();
-      boolean all = true;
-      boolean any = false;
+    static boolean needsExplicitKeys(History history) {
+      IndependentKeys detector = new IndependentKeys();
+      boolean allKeyed = true;
+      boolean anyKeyed = false;
       for (int i = 0; i < history.size(); i++) {
         if (history.process(i) >= 0) {
           String key = key(history, i);
-          all &= key != null;
-          any |= key != null;
+          allKeyed &= key != null;
+          anyKeyed |= key != null;
           Json value = history.value(i);
-          guess.see(
+          detector.accept(
               history.process(i),
               history.type(i),
               history.f(i),
               key == null ? value : Json.array(Json.of(key), value));
         }
       }
-      return any ? !all || !guess.found() : guess.found();
+      return anyKeyed ? !allKeyed || !detector.isDetected() : detector.isDetected();
     }
 
     /**
@@ -127,7 +127,7 @@ public final class HistoryExport {
       }
       if (withKey && !event.isNemesis()) {
         EdnWriter.append(
-            out.append(", :").append(EdnEvents.OWN_KEY).append(' '),
+            out.append(", :").append(EdnEvents.EXPLICIT_KEY).append(' '),
             key == null ? Json.NULL : Json.of(key));
       }
       if (event.node() != null) {
@@ -166,7 +166,7 @@ public final class HistoryExport {
 
     private static boolean isMicroOperation(Json value) {
       return value instanceof Json.Array(List<Json> parts)
-          && parts.size() == MICRO_OPERATION
+          && parts.size() == MICRO_OPERATION_LENGTH
           && parts.getFirst() instanceof Json.Text(String f)
           && FUNCTIONS.contains(f);
     }

@@ -35,12 +35,12 @@ public final class HistoryFolder {
   private static final List<String> NAMES =
       List.of("history.ndjson", "history.edn", "history.edn.gz", "history.txt", "jepsen.log");
 
-  private static final String CLIENTS = "client-";
+  private static final String CLIENT_DIRECTORY_PREFIX = "client-";
   private static final String OPERATIONS = "operations.json";
 
   private static final String WATCHES = "watch.json";
 
-  private static final Pattern DATA =
+  private static final Pattern NUMBERED_DATA_FILE =
       Pattern.compile(".*\\d.*\\.(ndjson|jsonl?|edn|csv|tsv)(\\.gz)?", Pattern.CASE_INSENSITIVE);
 
   private static final int BEGINNING_BYTES = 1 << 12;
@@ -58,8 +58,8 @@ public final class HistoryFolder {
         return List.of(file);
       }
     }
-    List<Path> operations = ofClients(folder, OPERATIONS);
-    return operations.isEmpty() ? ofAnyClients(folder) : operations;
+    List<Path> operations = etcdClientFiles(folder, OPERATIONS);
+    return operations.isEmpty() ? perClientFiles(folder) : operations;
   }
 
   /**
@@ -67,12 +67,12 @@ public final class HistoryFolder {
    *
    * @throws HistoryFormatException if the files cannot be merged
    */
-  public static InputStream joined(
-      List<Path> files, Optional<EventOrder> order, Map<String, Member> memberMapping)
+  public static InputStream openMerged(
+      List<Path> files, Optional<EventOrder> order, Map<String, EventMember> memberMapping)
       throws IOException {
     Path first = files.getFirst();
-    if (!first.endsWith(OPERATIONS) && !KafkaToolOutput.isIn(first)) {
-      return ClientHistories.of(files, order, memberMapping, otherHistories(files));
+    if (!first.endsWith(OPERATIONS) && !KafkaToolOutput.matchesFile(first)) {
+      return ClientHistories.of(files, order, memberMapping, reportIgnoredHistories(files));
     }
     List<InputStream> parts = new ArrayList<>();
     for (Path file : files) {
@@ -86,54 +86,56 @@ public final class HistoryFolder {
    * Returns the group of event files whose names differ only in their digits, if there is exactly
    * one such group. Otherwise returns the output files of Kafka's tools.
    */
-  private static List<Path> ofAnyClients(Path folder) throws IOException {
+  private static List<Path> perClientFiles(Path folder) throws IOException {
     List<Path> files;
     try (Stream<Path> entries = Files.list(folder)) {
       files =
           entries.filter(file -> Files.isRegularFile(file) && hasContent(file)).sorted().toList();
     }
-    Map<String, List<Path>> alike = new TreeMap<>();
-    List<Path> printed = new ArrayList<>();
+    Map<String, List<Path>> byNamePattern = new TreeMap<>();
+    List<Path> kafkaOutputs = new ArrayList<>();
     for (Path file : files) {
       String name = String.valueOf(file.getFileName());
-      if (KafkaToolOutput.isIn(file)) {
-        printed.add(file);
-      } else if (DATA.matcher(name).matches()) {
-        alike.computeIfAbsent(name.replaceAll("\\d+", "0"), unused -> new ArrayList<>()).add(file);
+      if (KafkaToolOutput.matchesFile(file)) {
+        kafkaOutputs.add(file);
+      } else if (NUMBERED_DATA_FILE.matcher(name).matches()) {
+        byNamePattern
+            .computeIfAbsent(name.replaceAll("\\d+", "0"), unused -> new ArrayList<>())
+            .add(file);
       }
     }
-    alike
+    byNamePattern
         .values()
-        .removeIf(
-            group -> group.size() < 2 || !begins(group.getFirst(), HistoryFormat::containsEvent));
-    return alike.size() == 1 ? alike.values().iterator().next() : printed;
+        .removeIf(group ->
+            group.size() < 2 || !prefixMatches(group.getFirst(), HistoryFormat::containsEvent));
+    return byNamePattern.size() == 1 ? byNamePattern.values().iterator().next() : kafkaOutputs;
   }
 
   /**
    * Reports the files next to the clients' that have the same extension and also contain events.
    */
-  private static Doubts otherHistories(List<Path> files) throws IOException {
-    Doubts doubts = new Doubts();
+  private static Ambiguities reportIgnoredHistories(List<Path> files) throws IOException {
+    Ambiguities ambiguities = new Ambiguities();
     String extension = files.getFirst().toString().replaceFirst("(?s).*\\.", ".");
     try (Stream<Path> entries = Files.list(files.getFirst().resolveSibling(""))) {
       entries
           .filter(file ->
               file.toString().endsWith(extension)
                   && !files.contains(file)
-                  && begins(file, HistoryFormat::containsCall))
+                  && prefixMatches(file, HistoryFormat::containsCall))
           .sorted()
           .forEach(file ->
-              doubts.unchecked(
+              ambiguities.addUnchecked(
                   file.getFileName() + "; name it like the other clients' files, or move it away"));
     }
-    return doubts;
+    return ambiguities;
   }
 
   private static boolean hasContent(Path file) {
     return file.toFile().length() > 0;
   }
 
-  private static boolean begins(Path file, Predicate<String> test) {
+  private static boolean prefixMatches(Path file, Predicate<String> test) {
     try (HistoryInput in = HistoryInput.open(file)) {
       return test.test(new String(in.readNBytes(BEGINNING_BYTES), UTF_8));
     } catch (IOException unused) {
@@ -145,8 +147,8 @@ public final class HistoryFolder {
    * Returns the files with watch responses, if {@code folder} is a report of etcd's robustness
    * tests.
    */
-  public static List<Path> watches(Path folder) throws IOException {
-    return ofClients(folder, WATCHES);
+  public static List<Path> watchFiles(Path folder) throws IOException {
+    return etcdClientFiles(folder, WATCHES);
   }
 
   /**
@@ -154,14 +156,14 @@ public final class HistoryFolder {
    *
    * @throws HistoryFormatException if the file contains anything else
    */
-  public static List<Json> objects(Path file) throws IOException {
+  public static List<Json> readObjects(Path file) throws IOException {
     List<Json> all = new ArrayList<>();
     try (HistoryInput in = HistoryReader.open(file)) {
       LineInput objects = new LineInput(in);
       while (objects.nextObject(file)) {
         all.add(JsonReader.parse(objects.bytes(), 0, objects.length()));
       }
-      if (objects.isCutOff() || in.isCutOff()) {
+      if (objects.isTruncated() || in.isTruncated()) {
         throw new HistoryFormatException(file, "the file is truncated", "copy it again");
       }
     } catch (SyntaxException e) {
@@ -170,10 +172,10 @@ public final class HistoryFolder {
     return all;
   }
 
-  private static List<Path> ofClients(Path folder, String name) throws IOException {
+  private static List<Path> etcdClientFiles(Path folder, String name) throws IOException {
     try (Stream<Path> entries = Files.list(folder)) {
       return entries
-          .filter(entry -> String.valueOf(entry.getFileName()).startsWith(CLIENTS))
+          .filter(entry -> String.valueOf(entry.getFileName()).startsWith(CLIENT_DIRECTORY_PREFIX))
           .map(client -> client.resolve(name))
           .filter(Files::isRegularFile)
           .sorted()

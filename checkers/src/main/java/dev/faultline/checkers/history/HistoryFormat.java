@@ -20,7 +20,7 @@ public enum HistoryFormat {
   PLUME("plume");
 
   /** The advice for input in an unsupported format. */
-  static final String KNOWN =
+  static final String SUPPORTED_FORMATS_HINT =
       "a history must be NDJSON (one JSON object per line), JSON, EDN (Jepsen's history.edn), a"
           + " Jepsen log, or a table with a header such as process,type,f,key,value";
 
@@ -31,7 +31,7 @@ public enum HistoryFormat {
   private static final Pattern JSON_ARRAY =
       Pattern.compile("\\[\\s*\\{\\s*\"[^\"]*\"\\s*:([^a-zA-Z]|true|false|null)");
 
-  private static final Pattern OVER_SEVERAL_LINES = Pattern.compile("\\{[ \\t\\r]*\\n");
+  private static final Pattern MULTILINE_OBJECT = Pattern.compile("\\{[ \\t\\r]*\\n");
 
   /** Matches the type member of an event in JSON or EDN. */
   private static final Pattern EVENT =
@@ -57,22 +57,22 @@ public enum HistoryFormat {
   /** Matches the start of JSON or EDN data, even if the data quotes log lines. */
   static final Pattern DATA = Pattern.compile("\\s*(\\{|[(\\[]\\s*[{#;])");
 
-  private final String word;
+  private final String label;
 
-  HistoryFormat(String word) {
-    this.word = word;
+  HistoryFormat(String label) {
+    this.label = label;
   }
 
-  public String word() {
-    return word;
+  public String label() {
+    return label;
   }
 
-  public static Optional<HistoryFormat> named(String word) {
-    return Arrays.stream(values()).filter(format -> format.word.equals(word)).findFirst();
+  public static Optional<HistoryFormat> fromLabel(String label) {
+    return Arrays.stream(values()).filter(format -> format.label.equals(label)).findFirst();
   }
 
-  public static List<String> words() {
-    return Arrays.stream(values()).map(HistoryFormat::word).toList();
+  public static List<String> labels() {
+    return Arrays.stream(values()).map(HistoryFormat::label).toList();
   }
 
   /**
@@ -80,39 +80,39 @@ public enum HistoryFormat {
    *
    * @param beginning the file's first characters
    */
-  static HistoryFormat of(String beginning) {
+  static HistoryFormat detect(String beginning) {
     String text = beginning.stripLeading();
     if (JSON_ARRAY.matcher(text).lookingAt()) {
       return JSON;
     }
-    if (PlumeHistory.isAt(text)) {
+    if (PlumeHistory.matchesStart(text)) {
       return PLUME;
     }
-    if (JepsenLog.isAt(text)) {
+    if (JepsenLog.matchesStart(text)) {
       return JEPSEN_LOG;
     }
     if (EDN_VALUE.matcher(text).lookingAt()) {
       return EDN;
     }
     boolean json =
-        OVER_SEVERAL_LINES.matcher(text).lookingAt()
+        MULTILINE_OBJECT.matcher(text).lookingAt()
             || (OPERATION.matcher(text).find() && !INVOCATION.matcher(text).find())
-            || endsAreAlone(text)
+            || hasOnlyCompletions(text)
             || (text.indexOf('\r') >= 0 && text.indexOf('\n') < 0); // Classic Mac OS line endings.
     return text.startsWith("{") && json ? JSON : NDJSON;
   }
 
   /** Returns whether {@code text} has ok or fail completions, but no invocations. */
-  private static boolean endsAreAlone(String text) {
+  private static boolean hasOnlyCompletions(String text) {
     Matcher event = EVENT.matcher(text);
-    boolean anyEnds = false;
+    boolean hasCompletion = false;
     while (event.find()) {
       if (event.group("type").equalsIgnoreCase("invoke")) {
         return false;
       }
-      anyEnds |= !event.group("type").equalsIgnoreCase("info");
+      hasCompletion |= !event.group("type").equalsIgnoreCase("info");
     }
-    return anyEnds;
+    return hasCompletion;
   }
 
   /** Returns whether the JSON or EDN {@code text} contains an event or an operation record. */

@@ -63,7 +63,7 @@ public final class HistoryImport {
       Path file,
       Optional<HistoryFormat> format,
       Optional<EventOrder> order,
-      Map<String, Member> memberMapping)
+      Map<String, EventMember> memberMapping)
       throws IOException {
     try {
       return read(file, format(file, format), order, memberMapping);
@@ -76,27 +76,29 @@ public final class HistoryImport {
       Path file,
       HistoryFormat format,
       Optional<EventOrder> order,
-      Map<String, Member> memberMapping)
+      Map<String, EventMember> memberMapping)
       throws IOException {
     if (format == HistoryFormat.NDJSON) {
       Optional<History> ordered =
           order.isEmpty() && memberMapping.isEmpty()
               ? HistoryReader.read(file, true)
               : Optional.empty();
-      return ordered.isPresent() && !IndependentKeys.areIn(ordered.get())
+      return ordered.isPresent() && !IndependentKeys.areEmbeddedIn(ordered.get())
           ? ordered.get()
-          : json(file, true, order, memberMapping);
+          : readJson(file, true, order, memberMapping);
     }
     if (format == HistoryFormat.JSON) {
-      Optional<History> ofRecords = OperationRecords.read(file, memberMapping);
-      return ofRecords.isPresent() ? ofRecords.get() : json(file, false, order, memberMapping);
+      Optional<History> fromRecords = OperationRecords.read(file, memberMapping);
+      return fromRecords.isPresent()
+          ? fromRecords.get()
+          : readJson(file, false, order, memberMapping);
     }
     if (format == HistoryFormat.PLUME) {
       return PlumeHistory.read(file);
     }
     try {
       return format == HistoryFormat.EDN
-          ? edn(file, order, memberMapping)
+          ? readEdn(file, order, memberMapping)
           : new JepsenLog(file).read(order);
     } catch (SyntaxException e) {
       throw new HistoryFormatException(file, e.line(), e.column(), e.problem(), e.remedyOr(""));
@@ -105,23 +107,27 @@ public final class HistoryImport {
     }
   }
 
-  private static History json(
-      Path file, boolean isInLines, Optional<EventOrder> order, Map<String, Member> memberMapping)
+  private static History readJson(
+      Path file,
+      boolean isNdjson,
+      Optional<EventOrder> order,
+      Map<String, EventMember> memberMapping)
       throws IOException {
-    List<PlacedEvent> events = new ArrayList<>();
-    EventFile.End end =
+    List<LocatedEvent> events = new ArrayList<>();
+    EventFile.Summary summary =
         EventFile.read(
                 file,
-                isInLines,
+                isNdjson,
                 false,
                 memberMapping,
-                (unused, event, piece) ->
-                    events.add(new PlacedEvent(event, piece.line(), piece.column())))
+                (unused, event, input) ->
+                    events.add(new LocatedEvent(event, input.line(), input.column())))
             .orElseThrow();
-    if (end.inventsTimes()) {
-      events.replaceAll(PlacedEvent::withoutTime);
+    if (summary.hasPartialTimes()) {
+      events.replaceAll(LocatedEvent::withoutTime);
     }
-    return ofJson(file, events, end.isCutOff(), end.processNames(), end.doubt(), order);
+    return ofJson(
+        file, events, summary.isTruncated(), summary.processNames(), summary.ambiguity(), order);
   }
 
   /**
@@ -130,18 +136,18 @@ public final class HistoryImport {
    */
   static History ofJson(
       Path file,
-      List<PlacedEvent> events,
-      boolean cutOff,
+      List<LocatedEvent> events,
+      boolean truncated,
       Map<Integer, String> processNames,
-      @Nullable Doubt doubt,
+      @Nullable Doubt ambiguity,
       Optional<EventOrder> order)
       throws HistoryFormatException {
-    var resolver = new EventOrderResolver(file, events, cutOff, processNames, doubt);
+    var resolver = new EventOrderResolver(file, events, truncated, processNames, ambiguity);
     History history = resolver.history(order);
-    if (!IndependentKeys.areIn(history)) {
+    if (!IndependentKeys.areEmbeddedIn(history)) {
       return history;
     }
-    IndependentKeys.takeOut(events, IndependentKeys::name);
+    IndependentKeys.extractKeys(events, IndependentKeys::name);
     return resolver.history(order);
   }
 
@@ -152,20 +158,21 @@ public final class HistoryImport {
    * @throws HistoryFormatException if the file is empty
    */
   public static HistoryFormat format(Path file, Optional<HistoryFormat> format) throws IOException {
-    String beginning = beginning(file);
+    String beginning = readBeginning(file);
     if (format.isPresent()) {
       return format.get();
     }
-    HistoryFormat found = HistoryFormat.of(beginning);
+    HistoryFormat found = HistoryFormat.detect(beginning);
     return found != HistoryFormat.JSON
             && found != HistoryFormat.PLUME
-            && JepsenLog.isIn(file, beginning)
+            && JepsenLog.hasLoggedOperations(file, beginning)
         ? HistoryFormat.JEPSEN_LOG
         : found;
   }
 
-  private static History edn(
-      Path file, Optional<EventOrder> order, Map<String, Member> memberMapping) throws IOException {
+  private static History readEdn(
+      Path file, Optional<EventOrder> order, Map<String, EventMember> memberMapping)
+      throws IOException {
     try (HistoryInput in = HistoryInput.open(file)) {
       Reader text = new InputStreamReader(in, UTF_8.newDecoder());
       EdnReader edn = new EdnReader(new BufferedReader(text, BUFFER_BYTES), new KeyNames());
@@ -175,20 +182,21 @@ public final class HistoryImport {
       for (Json value = edn.next(); value != null; value = edn.next()) {
         events.add(value, edn);
       }
-      return events.build(file, in.isCutOff(), order);
+      return events.build(file, in.isTruncated(), order);
     }
   }
 
-  private static String beginning(Path file) throws IOException {
+  private static String readBeginning(Path file) throws IOException {
     try (HistoryInput in = HistoryInput.open(file)) {
       String beginning = new String(in.readNBytes(BEGINNING_BYTES), UTF_8);
       if (beginning.isBlank() && isBlank(in)) {
-        throw in.isCutOff()
+        throw in.isTruncated()
             ? new HistoryFormatException(
                 file,
                 "the gzip file is truncated before its first byte of text",
                 "copy or download the file again")
-            : new HistoryFormatException(file, "the file is empty", HistoryFormat.KNOWN);
+            : new HistoryFormatException(
+                file, "the file is empty", HistoryFormat.SUPPORTED_FORMATS_HINT);
       }
       return beginning;
     }

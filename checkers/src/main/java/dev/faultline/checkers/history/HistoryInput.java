@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * not from the file name.
  *
  * <p>Corrupt gzip data is rejected as malformed. Truncated gzip data, as a killed writer leaves
- * behind, is read as far as possible, and {@link #isCutOff} reports the truncation. A byte order
+ * behind, is read as far as possible, and {@link #isTruncated} reports the truncation. A byte order
  * mark is skipped, and UTF-16 is converted to UTF-8. Other compression and binary formats are
  * rejected with a message that names the format.
  */
@@ -35,16 +35,16 @@ public final class HistoryInput extends FilterInputStream {
 
   private static final int GZIP_BUFFER_BYTES = 1 << 16;
   private static final int GZIP_MAGIC = 0x1f8b;
-  private static final String UTF_8_MARK = "efbbbf";
+  private static final String UTF_8_BOM_HEX = "efbbbf";
 
   /** The number of bytes needed to identify the file type. */
-  private static final int BEGINNING_BYTES = 262;
+  private static final int SIGNATURE_BYTES = 262;
 
   /**
    * The signatures of unsupported archive and binary formats. The columns are the offset, the magic
    * bytes in hexadecimal, a description and advice.
    */
-  private static final String FOREIGN =
+  private static final String UNSUPPORTED_SIGNATURES =
       """
       0    425a68        compressed with bzip2  unpack it with bunzip2 -k
       0    fd377a585a00  compressed with xz    unpack it with unxz -k
@@ -58,7 +58,7 @@ public final class HistoryInput extends FilterInputStream {
       0    4a455053454e  Jepsen's binary test.jepsen  pass the history.edn next to it
       """;
 
-  private static final String MARK = "\ufeff";
+  private static final String BOM = "\ufeff";
 
   /** The number of bytes that translators examine to recognize their input. */
   private static final int FIRST_TEXT_BYTES = 1 << 14;
@@ -69,23 +69,23 @@ public final class HistoryInput extends FilterInputStream {
    */
   private static final List<Translator> TRANSLATORS =
       List.of(
-          MarkdownFences::in,
-          KafkaToolOutput::in,
-          DbcopSessions::in,
-          PorcupinePage::in,
-          EventsMember::in,
-          LoggedEvents::in,
-          OperationTable::in);
+          MarkdownFences::translate,
+          KafkaToolOutput::translate,
+          DbcopSessions::translate,
+          PorcupinePage::translate,
+          WrappedEventList::translate,
+          LoggedEvents::translate,
+          OperationTable::translate);
 
-  private final @Nullable Unzipped unzipped;
+  private final @Nullable GzipInput gzip;
 
   /** The file that is being read, for error messages. */
   final Path file;
 
-  private HistoryInput(Path file, InputStream text, @Nullable Unzipped unzipped) {
+  private HistoryInput(Path file, InputStream text, @Nullable GzipInput gzip) {
     super(text);
     this.file = file;
-    this.unzipped = unzipped;
+    this.gzip = gzip;
   }
 
   /**
@@ -95,7 +95,7 @@ public final class HistoryInput extends FilterInputStream {
    *     encoding
    */
   static HistoryInput open(Path file) throws IOException {
-    return open(file, bytes(file));
+    return open(file, openRaw(file));
   }
 
   /**
@@ -104,7 +104,7 @@ public final class HistoryInput extends FilterInputStream {
    * each pass would consume part of the data, and the remainder would be mistaken for the whole
    * history.
    */
-  static InputStream bytes(Path file) throws IOException {
+  static InputStream openRaw(Path file) throws IOException {
     BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
     if (attributes.isDirectory()) {
       throw new HistoryFormatException(
@@ -125,12 +125,12 @@ public final class HistoryInput extends FilterInputStream {
   static HistoryInput open(Path file, InputStream content) throws IOException {
     BufferedInputStream in = new BufferedInputStream(content);
     try {
-      if (firstTwo(in) != GZIP_MAGIC) {
-        return new HistoryInput(file, translated(file, text(file, in)), null);
+      if (peekMagic(in) != GZIP_MAGIC) {
+        return new HistoryInput(file, translate(file, decode(file, in)), null);
       }
-      Unzipped unzipped = Unzipped.of(file, in);
-      InputStream text = text(file, new BufferedInputStream(unzipped));
-      return new HistoryInput(file, translated(file, text), unzipped);
+      GzipInput gzip = GzipInput.of(file, in);
+      InputStream text = decode(file, new BufferedInputStream(gzip));
+      return new HistoryInput(file, translate(file, text), gzip);
     } catch (IOException | RuntimeException e) {
       in.close();
       throw e;
@@ -144,16 +144,16 @@ public final class HistoryInput extends FilterInputStream {
   }
 
   static boolean isGzipped(Path file) throws IOException {
-    try (InputStream in = new BufferedInputStream(bytes(file))) {
-      return firstTwo(in) == GZIP_MAGIC;
+    try (InputStream in = new BufferedInputStream(openRaw(file))) {
+      return peekMagic(in) == GZIP_MAGIC;
     }
   }
 
   /**
    * Returns whether the gzip data was truncated. Call this after reading to the end of the stream.
    */
-  public boolean isCutOff() {
-    return unzipped != null && unzipped.cutOff;
+  public boolean isTruncated() {
+    return gzip != null && gzip.truncated;
   }
 
   /**
@@ -169,22 +169,22 @@ public final class HistoryInput extends FilterInputStream {
         file, "it is not UTF-8", "convert it, for example with iconv -f WINDOWS-1252 -t UTF-8");
   }
 
-  private static InputStream text(Path file, BufferedInputStream in) throws IOException {
-    in.mark(BEGINNING_BYTES);
-    byte[] beginning = in.readNBytes(BEGINNING_BYTES);
+  private static InputStream decode(Path file, BufferedInputStream in) throws IOException {
+    in.mark(SIGNATURE_BYTES);
+    byte[] beginning = in.readNBytes(SIGNATURE_BYTES);
     in.reset();
     String hex = HexFormat.of().formatHex(beginning);
-    refuseForeign(file, hex);
+    rejectUnsupported(file, hex);
     Charset utf16 = utf16(beginning);
     if (utf16 != null) {
       return new ByteArrayInputStream(toUtf8(file, in, utf16));
     }
-    in.skipNBytes(hex.startsWith(UTF_8_MARK) ? UTF_8_MARK.length() / 2 : 0);
+    in.skipNBytes(hex.startsWith(UTF_8_BOM_HEX) ? UTF_8_BOM_HEX.length() / 2 : 0);
     return in;
   }
 
   /** Applies each translator that recognizes the text. Most texts pass through unchanged. */
-  private static InputStream translated(Path file, InputStream text) throws IOException {
+  private static InputStream translate(Path file, InputStream text) throws IOException {
     InputStream in = text;
     String beginning = null;
     for (Translator translator : TRANSLATORS) {
@@ -194,7 +194,7 @@ public final class HistoryInput extends FilterInputStream {
         beginning = new String(in.readNBytes(FIRST_TEXT_BYTES), UTF_8);
         in.reset();
       }
-      InputStream translated = translator.translated(file, beginning, in);
+      InputStream translated = translator.translate(file, beginning, in);
       if (translated != null) {
         in = translated;
         beginning = null;
@@ -204,8 +204,8 @@ public final class HistoryInput extends FilterInputStream {
   }
 
   /** Rejects archives and unsupported compression formats, naming the format and the fix. */
-  private static void refuseForeign(Path file, String hex) throws HistoryFormatException {
-    for (String line : FOREIGN.lines().toList()) {
+  private static void rejectUnsupported(Path file, String hex) throws HistoryFormatException {
+    for (String line : UNSUPPORTED_SIGNATURES.lines().toList()) {
       String[] parts = line.split(" {2,}", -1);
       if (hex.startsWith(parts[1], 2 * Integer.parseInt(parts[0]))) {
         throw new HistoryFormatException(file, "it is " + parts[2], parts[3]);
@@ -232,43 +232,43 @@ public final class HistoryInput extends FilterInputStream {
   private static byte[] toUtf8(Path file, InputStream in, Charset charset) throws IOException {
     try (in) {
       String text = charset.newDecoder().decode(ByteBuffer.wrap(in.readAllBytes())).toString();
-      return text.substring(text.startsWith(MARK) ? 1 : 0).getBytes(UTF_8);
+      return text.substring(text.startsWith(BOM) ? 1 : 0).getBytes(UTF_8);
     } catch (CharacterCodingException e) {
-      HistoryFormatException damaged =
+      HistoryFormatException error =
           new HistoryFormatException(
               file, "the text starts as UTF-16 but is malformed", "save it as UTF-8");
-      damaged.initCause(e);
-      throw damaged;
+      error.initCause(e);
+      throw error;
     }
   }
 
-  private static int firstTwo(InputStream in) throws IOException {
-    in.mark(BEGINNING_BYTES);
-    int two = in.read() << Byte.SIZE | in.read();
+  private static int peekMagic(InputStream in) throws IOException {
+    in.mark(SIGNATURE_BYTES);
+    int magic = in.read() << Byte.SIZE | in.read();
     in.reset();
-    return two;
+    return magic;
   }
 
-  private static final class Unzipped extends FilterInputStream {
+  private static final class GzipInput extends FilterInputStream {
     private final Path file;
     private long read;
-    private boolean cutOff;
+    private boolean truncated;
 
-    private Unzipped(Path file, InputStream in) {
+    private GzipInput(Path file, InputStream in) {
       super(in);
       this.file = file;
     }
 
-    static Unzipped of(Path file, InputStream in) throws IOException {
+    static GzipInput of(Path file, InputStream in) throws IOException {
       try {
-        return new Unzipped(file, new GZIPInputStream(in, GZIP_BUFFER_BYTES));
+        return new GzipInput(file, new GZIPInputStream(in, GZIP_BUFFER_BYTES));
       } catch (ZipException e) {
-        throw damaged(file, 0, e);
+        throw corruptGzip(file, 0, e);
       } catch (EOFException withinTheHeader) {
         in.close();
-        Unzipped nothing = new Unzipped(file, InputStream.nullInputStream());
-        nothing.cutOff = true;
-        return nothing;
+        GzipInput empty = new GzipInput(file, InputStream.nullInputStream());
+        empty.truncated = true;
+        return empty;
       }
     }
 
@@ -279,22 +279,22 @@ public final class HistoryInput extends FilterInputStream {
         read += Math.max(0, count);
         return count;
       } catch (EOFException e) {
-        cutOff = true;
+        truncated = true;
         return -1;
       } catch (ZipException e) {
-        throw damaged(file, read, e);
+        throw corruptGzip(file, read, e);
       }
     }
 
-    private static HistoryFormatException damaged(Path file, long read, ZipException cause) {
-      HistoryFormatException damaged =
+    private static HistoryFormatException corruptGzip(Path file, long read, ZipException cause) {
+      HistoryFormatException error =
           new HistoryFormatException(
               file,
               "the gzip data is corrupt after %s bytes of text (%s)"
                   .formatted(read, cause.getMessage()),
               "copy or download the file again");
-      damaged.initCause(cause);
-      return damaged;
+      error.initCause(cause);
+      return error;
     }
   }
 }

@@ -34,21 +34,23 @@ public final class HistoryReader {
   }
 
   /**
-   * Reads {@code file}. If {@code onlyOrdered} is set, returns empty if timestamps decrease or only
-   * some events have one.
+   * Reads {@code file}. If {@code requireOrdered} is set, returns empty if timestamps decrease or
+   * only some events have one.
    */
-  static Optional<History> read(Path file, boolean onlyOrdered) throws IOException {
+  static Optional<History> read(Path file, boolean requireOrdered) throws IOException {
     HistoryBuilder builder = new HistoryBuilder();
     return EventFile.read(
             file,
             true,
-            onlyOrdered,
+            requireOrdered,
             Map.of(),
             (unused, event, unused2) -> {
               int unused3 = builder.append(event);
             })
-        .filter(end -> !onlyOrdered || !end.inventsTimes())
-        .map(end -> builder.build(end.isCutOff(), null, end.processNames(), end.doubt()));
+        .filter(summary -> !requireOrdered || !summary.hasPartialTimes())
+        .map(summary ->
+            builder.build(
+                summary.isTruncated(), null, summary.processNames(), summary.ambiguity()));
   }
 
   /** Receives the events of a file in order. */
@@ -65,10 +67,10 @@ public final class HistoryReader {
     void event(int index, Event event, @Nullable String key) throws IOException;
 
     /** Called after the last event if the file is truncated. */
-    default void cutOff() {}
+    default void onTruncated() {}
 
     /** Called after the last event if the file has an ambiguity that may affect the verdict. */
-    default void doubt(Doubt doubt) {}
+    default void onAmbiguity(Doubt ambiguity) {}
   }
 
   /**
@@ -93,32 +95,32 @@ public final class HistoryReader {
     return visit(file, true, visitor);
   }
 
-  private static boolean visit(Path file, boolean onlyOrdered, EventVisitor visitor)
+  private static boolean visit(Path file, boolean requireOrdered, EventVisitor visitor)
       throws IOException {
-    Pairing pairing = new Pairing();
+    InvocationMatcher pairing = new InvocationMatcher();
     try {
-      EventFile.End end =
+      EventFile.Summary summary =
           EventFile.read(
                   file,
                   true,
-                  onlyOrdered,
+                  requireOrdered,
                   Map.of(),
                   (index, event, unused) -> {
-                    Pairing.Waiting invoked = pairing.take(index, event);
+                    InvocationMatcher.PendingInvocation invoked = pairing.accept(index, event);
                     // A completion need not repeat the key.
                     visitor.event(index, event, invoked == null ? event.key() : invoked.key());
                   })
               .orElse(null);
-      if (end != null && end.isCutOff()) {
-        visitor.cutOff();
+      if (summary != null && summary.isTruncated()) {
+        visitor.onTruncated();
       }
-      if (end != null && end.doubt() != null) {
-        visitor.doubt(end.doubt());
+      if (summary != null && summary.ambiguity() != null) {
+        visitor.onAmbiguity(summary.ambiguity());
       }
-      return end != null
-          && !end.inventsTimes()
-          && end.doubt() == null
-          && end.scale().equals(TimeScale.NANOS);
+      return summary != null
+          && !summary.hasPartialTimes()
+          && summary.ambiguity() == null
+          && summary.scale().equals(TimeScale.NANOS);
     } catch (OutOfMemoryError e) {
       throw new HistoryTooLargeException(file, e);
     }

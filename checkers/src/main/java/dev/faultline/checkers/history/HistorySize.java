@@ -42,7 +42,7 @@ public record HistorySize(long events, long textBytes) {
     for (int i = 0; i < filled; i++) {
       lines += sample[i] == '\n' ? 1 : 0;
     }
-    double times = filled < SAMPLE_BYTES ? 1 : (double) Files.size(file) / Math.max(1, consumed);
-    return new HistorySize((long) (lines * times), (long) (filled * times));
+    double scale = filled < SAMPLE_BYTES ? 1 : (double) Files.size(file) / Math.max(1, consumed);
+    return new HistorySize((long) (lines * scale), (long) (filled * scale));
   }
 }

@@ -24,85 +24,86 @@ final class IndependentKeys {
   private static final int PAIR = 2;
 
   private final Set<Integer> withoutKey = new HashSet<>();
-  private boolean any;
+  private boolean anyKeyed;
   private boolean readsWithKey;
   private boolean nullIsKey;
-  private boolean none;
+  private boolean ruledOut;
 
-  void see(int process, EventType type, String f, Json value) {
+  void accept(int process, EventType type, String f, Json value) {
     if (type == EventType.INVOKE) {
-      boolean alone = keyAlone(f, value) != null;
-      boolean keyed = !alone && isKeyed(f, value);
-      any |= keyed;
+      boolean bareKey = bareKey(f, value) != null;
+      boolean keyed = !bareKey && isKeyed(f, value);
+      anyKeyed |= keyed;
       if (keyed) {
         List<Json> pair = parts(value);
         readsWithKey |= pair.getLast() instanceof Json.Null;
         nullIsKey |= pair.getFirst() instanceof Json.Null;
       }
-      readsWithKey |= alone;
-      none |= !keyed && !alone && !(value instanceof Json.Null);
-      if (!keyed && !alone) {
+      readsWithKey |= bareKey;
+      ruledOut |= !keyed && !bareKey && !(value instanceof Json.Null);
+      if (!keyed && !bareKey) {
         withoutKey.add(process);
       }
     } else if (withoutKey.remove(process) && type == EventType.OK) {
-      none = true;
+      ruledOut = true;
     }
   }
 
   /** Returns whether all events seen so far have embedded keys. */
-  boolean found() {
-    return any && !none;
+  boolean isDetected() {
+    return anyKeyed && !ruledOut;
   }
 
   /**
    * Like {@code found}, but also requires a keyed read such as {@code [key null]}. JSON histories
    * have a separate member for the key, so a pair there is more likely to be a plain value.
    */
-  private boolean foundInJson() {
-    return found() && readsWithKey && !nullIsKey;
+  private boolean isDetectedInJson() {
+    return isDetected() && readsWithKey && !nullIsKey;
   }
 
   /**
    * Returns whether all values of a history read from JSON embed their keys, and no event has an
    * explicit key.
    */
-  static boolean areIn(History history) {
+  static boolean areEmbeddedIn(History history) {
     IndependentKeys keys = new IndependentKeys();
     // The first operation usually rules out embedded keys.
-    for (int i = 0; i < history.size() && !keys.none; i++) {
+    for (int i = 0; i < history.size() && !keys.ruledOut; i++) {
       if (history.key(i) != null) {
         return false;
       }
       if (history.process(i) >= 0) {
-        keys.see(history.process(i), history.type(i), history.f(i), history.value(i));
+        keys.accept(history.process(i), history.type(i), history.f(i), history.value(i));
       }
     }
-    return keys.foundInJson();
+    return keys.isDetectedInJson();
   }
 
   /**
    * Moves the embedded key of each event from its value to its key, converting it with {@code
-   * named}.
+   * keyNamer}.
    */
-  static void takeOut(List<PlacedEvent> events, Function<Json, @Nullable String> named) {
-    Map<Integer, Json> asked = new HashMap<>();
-    events.replaceAll(placed -> {
-      Event event = placed.event();
+  static void extractKeys(List<LocatedEvent> events, Function<Json, @Nullable String> keyNamer) {
+    Map<Integer, Json> pendingKeys = new HashMap<>();
+    events.replaceAll(located -> {
+      Event event = located.event();
       if (event.isNemesis()) {
-        return placed;
+        return located;
       }
-      boolean invokes = event.type() == EventType.INVOKE;
-      Json alone = invokes ? keyAlone(event.f(), event.value()) : asked.remove(event.process());
-      if (alone == null) {
-        return placed.withOwnKey(named);
+      boolean isInvocation = event.type() == EventType.INVOKE;
+      Json bareKey =
+          isInvocation ? bareKey(event.f(), event.value()) : pendingKeys.remove(event.process());
+      if (bareKey == null) {
+        return located.withExtractedKey(keyNamer);
       }
-      if (invokes) {
-        asked.put(event.process(), alone);
+      if (isInvocation) {
+        pendingKeys.put(event.process(), bareKey);
       }
       List<Json> parts = parts(event.value());
-      boolean answers = event.type() == EventType.OK;
-      Json value = parts.getFirst().equals(alone) ? parts.getLast() : event.value();
-      return placed.with(named.apply(alone), answers ? value : Json.NULL);
+      boolean isOk = event.type() == EventType.OK;
+      Json value = parts.getFirst().equals(bareKey) ? parts.getLast() : event.value();
+      return located.withKeyAndValue(keyNamer.apply(bareKey), isOk ? value : Json.NULL);
     });
   }
 
@@ -127,15 +128,15 @@ final class IndependentKeys {
    * Returns the key if {@code f} is a read and {@code value} consists of only a key. Otherwise
    * returns null.
    */
-  private static @Nullable Json keyAlone(String f, Json value) {
-    boolean names = value instanceof Json.Text || value instanceof Json.Int;
-    if (!Synonyms.usual(f).equals("read")) {
+  private static @Nullable Json bareKey(String f, Json value) {
+    boolean isScalar = value instanceof Json.Text || value instanceof Json.Int;
+    if (!Synonyms.canonical(f).equals("read")) {
       return null;
     }
-    return names
+    return isScalar
         ? value
         : value instanceof Json.Array(List<Json> values) && values.size() == 1
-            ? keyAlone(f, values.getFirst())
+            ? bareKey(f, values.getFirst())
             : null;
   }
 

@@ -40,20 +40,20 @@ final class JepsenLog {
   private static final String OPERATION =
       "(?<process>\\S+)\\s+:(?<type>\\S+)\\s+:?(?<f>\\S+)\\s+(?<value>\\S.*)";
 
-  private static final Pattern LOGGED =
+  private static final Pattern LOG_LINE =
       Pattern.compile(".*?\\bjepsen\\.(util|print):?\\s+(?<old>- )?\\s*" + OPERATION);
 
   private static final String TYPE = "(invoke|ok|fail|info)";
 
   /** Matches a line of a listing, which may be numbered, and may lack colons or the value. */
-  private static final Pattern LISTED =
+  private static final Pattern LISTING_LINE =
       Pattern.compile(
           "\\s*(\\d+[:.]?\\s+)??(?<process>\\S+)\\s+(:(?!nemesis\\s)|(?="
               + TYPE
               + "\\s))"
               + "(?<type>\\S+)\\s+:?(?<f>\\S+)\\s*(?<value>.*)");
 
-  private static final Pattern LISTED_FIRST =
+  private static final Pattern LISTING_START =
       Pattern.compile(
           "(\\S+\\t:"
               + TYPE
@@ -66,7 +66,7 @@ final class JepsenLog {
           "(^|\\s)\\d+\\s+(:" + TYPE + "\\s+:|" + TYPE + "\\s+(read|write|cas|txn)\\b)");
 
   /** Matches the first line of a log, which need not be an operation. */
-  private static final Pattern LOGGED_FIRST =
+  private static final Pattern LOG_START =
       Pattern.compile("[^{\\[(#;\\n][^\\n]{0,60}?\\b(INFO|WARN|ERROR|DEBUG)\\b.*", Pattern.DOTALL);
 
   private static final byte[] LOGGER = "jepsen.".getBytes(StandardCharsets.US_ASCII);
@@ -89,22 +89,22 @@ final class JepsenLog {
   }
 
   /**
-   * Returns whether a file that starts with {@code coloured} is a Jepsen log or a {@code
+   * Returns whether a file that starts with {@code beginning} is a Jepsen log or a {@code
    * history.txt}. The text may contain color codes.
    */
-  static boolean isAt(String coloured) {
-    String text = plain(coloured);
+  static boolean matchesStart(String beginning) {
+    String text = stripColors(beginning);
     return text.startsWith("INFO")
         || text.startsWith("WARN")
-        || LISTED_FIRST.matcher(text).matches()
-        || LOGGED_FIRST.matcher(text).matches();
+        || LISTING_START.matcher(text).matches()
+        || LOG_START.matcher(text).matches();
   }
 
   /**
    * Returns whether any line of {@code file} is a logged operation. Returns false at once if {@code
    * beginning}, the start of the file, is JSON or EDN.
    */
-  static boolean isIn(Path file, String beginning) throws IOException {
+  static boolean hasLoggedOperations(Path file, String beginning) throws IOException {
     if (HistoryFormat.DATA.matcher(beginning).lookingAt()) {
       return false;
     }
@@ -112,7 +112,7 @@ final class JepsenLog {
       LineInput lines = new LineInput(in);
       while (lines.next()) {
         if (lines.contains(LOGGER)) {
-          Matcher logged = LOGGED.matcher(plain(lines.text().stripTrailing()));
+          Matcher logged = LOG_LINE.matcher(stripColors(lines.text().stripTrailing()));
           if (logged.matches() && TYPES.contains(logged.group("type"))) {
             return true;
           }
@@ -125,20 +125,20 @@ final class JepsenLog {
   History read(Optional<EventOrder> order) throws IOException {
     try (HistoryInput in = HistoryReader.open(file)) {
       LineInput lines = new LineInput(in);
-      boolean listed = false;
+      boolean isListing = false;
       boolean truncated = false;
       // Skip a truncated last line, because its value may be incomplete.
-      while (lines.next() && (lines.isTerminated() || !in.isCutOff())) {
-        String line = plain(lines.text().stripTrailing());
-        listed |= events.isEmpty() && LISTED_FIRST.matcher(line).matches();
-        Matcher matcher = (listed ? LISTED : LOGGED).matcher(line);
+      while (lines.next() && (lines.isTerminated() || !in.isTruncated())) {
+        String line = stripColors(lines.text().stripTrailing());
+        isListing |= events.isEmpty() && LISTING_START.matcher(line).matches();
+        Matcher matcher = (isListing ? LISTING_LINE : LOG_LINE).matcher(line);
         if (matcher.matches() && !lacksResult(matcher)) {
-          add(matcher, listed, lines);
+          add(matcher, isListing, lines);
         } else if (ANY_OPERATION.matcher(line).find() || matcher.matches()) {
           if (lines.isTerminated()) {
             events
-                .doubts()
-                .unchecked(
+                .ambiguities()
+                .addUnchecked(
                     "line "
                         + lines.line()
                         + ", an operation that is incomplete or has another layout");
@@ -154,7 +154,7 @@ final class JepsenLog {
             "the log contains no operations",
             "expected INFO  jepsen.util - 0 :invoke :read nil");
       }
-      return events.build(file, truncated || in.isCutOff(), order);
+      return events.build(file, truncated || in.isTruncated(), order);
     }
   }
 
@@ -162,14 +162,14 @@ final class JepsenLog {
     return line.group("value").isEmpty()
         && line.group("type").equals("ok")
         && List.of("read", "txn", "dequeue", "pop", "drain")
-            .contains(Synonyms.usual(line.group("f")));
+            .contains(Synonyms.canonical(line.group("f")));
   }
 
-  private static String plain(String text) {
+  private static String stripColors(String text) {
     return text.indexOf('\u001b') < 0 ? text : COLOUR.matcher(text).replaceAll("");
   }
 
-  private void add(Matcher matcher, boolean listed, LineInput line) throws IOException {
+  private void add(Matcher matcher, boolean isListing, LineInput line) throws IOException {
     if (!TYPES.contains(matcher.group("type"))) {
       throw line.malformed(
           file,
@@ -191,26 +191,26 @@ final class JepsenLog {
       Json read = edn.next();
       map.put("value", read == null ? Json.NULL : read);
     } catch (SyntaxException e) {
-      throw within(line, matcher, e);
+      throw toFilePosition(line, matcher, e);
     }
-    map.put("process", word(matcher.group("process")));
+    map.put("process", parseEdnOrText(matcher.group("process")));
     map.put("type", Json.of(matcher.group("type")));
     map.put("f", Json.of(matcher.group("f")));
     if (tab >= 0) {
-      map.put("error", word(value.substring(tab).strip()));
-    } else if (!listed && matcher.group("old") != null) {
-      asPorcupineDoes(map);
+      map.put("error", parseEdnOrText(value.substring(tab).strip()));
+    } else if (!isListing && matcher.group("old") != null) {
+      applyPorcupineSemantics(map);
     }
-    Map<String, SyntaxException> mistakes = new HashMap<>();
-    edn.mistakes()
+    Map<String, SyntaxException> literalErrors = new HashMap<>();
+    edn.literalErrors()
         .values()
-        .forEach(mistake -> mistakes.putIfAbsent("value", within(line, matcher, mistake)));
+        .forEach(error -> literalErrors.putIfAbsent("value", toFilePosition(line, matcher, error)));
     int column = matcher.start("process") + 1;
-    events.add(map, edn.hasTag(EdnEvents.TUPLE), mistakes, line.line(), column);
+    events.add(map, edn.hasTag(EdnEvents.TUPLE), literalErrors, line.line(), column);
     if (List.of("invoke", "ok").contains(matcher.group("type"))
         && !matcher.group("process").endsWith(HistoryLines.NEMESIS)
         && hasMore(edn)) {
-      events.doubts().unchecked("the text after the value in line " + line.line());
+      events.ambiguities().addUnchecked("the text after the value in line " + line.line());
     }
   }
 
@@ -223,12 +223,13 @@ final class JepsenLog {
   }
 
   /** Converts the position of a syntax error in the value to a position in the file. */
-  private static SyntaxException within(LineInput line, Matcher matcher, SyntaxException e) {
+  private static SyntaxException toFilePosition(
+      LineInput line, Matcher matcher, SyntaxException e) {
     return new SyntaxException(
         line.line(), matcher.start("value") + e.column(), e.problem(), e.remedyOr(""));
   }
 
-  private static void asPorcupineDoes(Map<String, Json> map) {
+  private static void applyPorcupineSemantics(Map<String, Json> map) {
     boolean failed = Json.of("fail").equals(map.get("type"));
     if (failed && Json.of("cas").equals(map.get("f"))) {
       map.put("error", MISMATCH);
@@ -239,10 +240,10 @@ final class JepsenLog {
   }
 
   /** Parses a process or an error as EDN, or as a plain string if it is not valid EDN. */
-  private static Json word(String text) throws IOException {
+  private static Json parseEdnOrText(String text) throws IOException {
     try {
-      Json word = new EdnReader(new StringReader(text)).next();
-      return word == null ? Json.of(text) : word;
+      Json value = new EdnReader(new StringReader(text)).next();
+      return value == null ? Json.of(text) : value;
     } catch (SyntaxException unused) {
       return Json.of(text);
     }

@@ -40,7 +40,7 @@ final class KafkaToolEvents {
    * The messages that one poll returned, by partition. A null map denotes a new partition
    * assignment.
    */
-  record Poll(int tool, @Nullable Map<String, List<Json>> given) {}
+  record Poll(int tool, @Nullable Map<String, List<Json>> received) {}
 
   private final Path file;
   final List<Sent> sent = new ArrayList<>();
@@ -65,11 +65,11 @@ final class KafkaToolEvents {
   String lines() throws HistoryFormatException {
     sent.sort(
         Comparator.comparing((Sent each) -> each.message().log()).thenComparingLong(Sent::offset));
-    findMessages();
-    StringBuilder begun = new StringBuilder();
-    StringBuilder polled = new StringBuilder();
-    appendPolls(begun, polled);
-    return begun.append(sends()).append(polled).toString();
+    inferPolledMessages();
+    StringBuilder beforeSends = new StringBuilder();
+    StringBuilder afterSends = new StringBuilder();
+    appendPolls(beforeSends, afterSends);
+    return beforeSends.append(sends()).append(afterSends).toString();
   }
 
   private StringBuilder sends() {
@@ -78,39 +78,39 @@ final class KafkaToolEvents {
     for (Sent each : sent) {
       reported.add(each.message());
       Json offset = Json.array(Json.of(each.offset()), each.message().value());
-      send(events, "producer " + each.tool(), each.message(), "ok", offset, "");
+      appendSend(events, "producer " + each.tool(), each.message(), "ok", offset, "");
     }
     Map<Message, Message> unacknowledged = unacknowledged(reported);
     for (Failed each : failed) {
       Message found = unacknowledged.remove(each.message());
       Message message = found == null ? each.message() : found;
-      send(events, "producer " + each.tool(), message, "info", message.value(), each.error());
+      appendSend(events, "producer " + each.tool(), message, "info", message.value(), each.error());
     }
     for (Message each : unacknowledged.values()) {
-      send(events, "unknown producer", each, "info", each.value(), "");
+      appendSend(events, "unknown producer", each, "info", each.value(), "");
     }
     return events;
   }
 
   /**
-   * Appends each consumer's events up to the invocation of its first poll to {@code begun}, and the
-   * rest to {@code polled}.
+   * Appends each consumer's events up to the invocation of its first poll to {@code beforeSends},
+   * and the rest to {@code afterSends}.
    */
-  private void appendPolls(StringBuilder begun, StringBuilder polled) {
+  private void appendPolls(StringBuilder beforeSends, StringBuilder afterSends) {
     Set<Integer> polling = new HashSet<>();
     for (Poll each : polls) {
       String consumer = "consumer " + each.tool();
-      Map<String, List<Json>> given = each.given();
-      StringBuilder events = polling.contains(each.tool()) ? polled : begun;
-      if (given == null) {
-        event(events, consumer, "invoke", "subscribe", Json.NULL, "");
-        event(events, consumer, "ok", "subscribe", Json.NULL, "");
+      Map<String, List<Json>> received = each.received();
+      StringBuilder events = polling.contains(each.tool()) ? afterSends : beforeSends;
+      if (received == null) {
+        appendEvent(events, consumer, "invoke", "subscribe", Json.NULL, "");
+        appendEvent(events, consumer, "ok", "subscribe", Json.NULL, "");
       } else {
         polling.add(each.tool());
         Map<String, Json> logs = new LinkedHashMap<>();
-        given.forEach((log, messages) -> logs.put(log, new Json.Array(messages)));
-        event(events, consumer, "invoke", "poll", Json.NULL, "");
-        event(polled, consumer, "ok", "poll", new Json.Obj(logs), "");
+        received.forEach((log, messages) -> logs.put(log, new Json.Array(messages)));
+        appendEvent(events, consumer, "invoke", "poll", Json.NULL, "");
+        appendEvent(afterSends, consumer, "ok", "poll", new Json.Obj(logs), "");
       }
     }
   }
@@ -122,8 +122,8 @@ final class KafkaToolEvents {
   private Map<Message, Message> unacknowledged(Set<Message> reported) {
     Map<Message, Message> unacknowledged = new LinkedHashMap<>();
     for (Poll poll : polls) {
-      if (poll.given() != null) {
-        poll.given()
+      if (poll.received() != null) {
+        poll.received()
             .forEach((log, messages) -> {
               for (Json each : messages) {
                 Message message = new Message(log, elements(each).getLast());
@@ -142,7 +142,7 @@ final class KafkaToolEvents {
   }
 
   /** Infers the messages of polls that reported only a count and an offset range. */
-  private void findMessages() throws HistoryFormatException {
+  private void inferPolledMessages() throws HistoryFormatException {
     Map<String, NavigableMap<Long, Json>> logs = new LinkedHashMap<>();
     for (Sent each : sent) {
       logs.computeIfAbsent(each.message().log(), unused -> new TreeMap<>())
@@ -153,27 +153,27 @@ final class KafkaToolEvents {
         long first = number(summary, "minOffset");
         long last = number(summary, "maxOffset");
         long count = number(summary, "count");
-        NavigableMap<Long, Json> known =
+        NavigableMap<Long, Json> acknowledged =
             logs.getOrDefault(partition(summary), new TreeMap<>()).subMap(first, true, last, true);
-        if (known.size() > count) {
+        if (acknowledged.size() > count) {
           throw new HistoryFormatException(
               file,
               ("a consumer received only %s of the %s messages that were acknowledged at offsets"
                       + " %s to %s of %s, and its output does not show which")
-                  .formatted(count, known.size(), first, last, partition(summary)),
+                  .formatted(count, acknowledged.size(), first, last, partition(summary)),
               "run kafka-verifiable-consumer with --verbose to print them");
         }
         List<Json> messages = new ArrayList<>();
-        known.forEach((offset, value) -> messages.add(Json.array(Json.of(offset), value)));
-        Map<String, List<Json>> of = polls.get(poll.getKey()).given();
-        if (of != null && !messages.isEmpty()) {
-          of.put(partition(summary), messages);
+        acknowledged.forEach((offset, value) -> messages.add(Json.array(Json.of(offset), value)));
+        Map<String, List<Json>> received = polls.get(poll.getKey()).received();
+        if (received != null && !messages.isEmpty()) {
+          received.put(partition(summary), messages);
         }
       }
     }
   }
 
-  private static void send(
+  private static void appendSend(
       StringBuilder events,
       String process,
       Message message,
@@ -181,15 +181,20 @@ final class KafkaToolEvents {
       Json reported,
       String error) {
     String key = ",\"key\":" + JsonWriter.toString(Json.of(message.log()));
-    event(events, process, "invoke", "send", message.value(), key);
-    event(events, process, type, "send", reported, key + error);
+    appendEvent(events, process, "invoke", "send", message.value(), key);
+    appendEvent(events, process, type, "send", reported, key + error);
   }
 
-  private static void event(
-      StringBuilder events, String process, String type, String f, Json value, String more) {
+  private static void appendEvent(
+      StringBuilder events,
+      String process,
+      String type,
+      String f,
+      Json value,
+      String extraMembers) {
     events.append("{\"process\":\"").append(process).append("\",\"type\":\"").append(type);
     events.append("\",\"f\":\"").append(f).append("\",\"value\":");
     JsonWriter.append(events, value);
-    events.append(more).append("}\n");
+    events.append(extraMembers).append("}\n");
   }
 }

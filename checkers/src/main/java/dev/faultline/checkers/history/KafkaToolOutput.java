@@ -43,15 +43,15 @@ final class KafkaToolOutput {
 
   private final Path file;
   private final KafkaToolEvents events;
-  private Map<String, List<Json>> given = new LinkedHashMap<>();
-  private int tool;
+  private Map<String, List<Json>> received = new LinkedHashMap<>();
+  private int toolIndex;
 
   private KafkaToolOutput(Path file) {
     this.file = file;
     this.events = new KafkaToolEvents(file);
   }
 
-  static @Nullable InputStream in(Path file, String beginning, InputStream text)
+  static @Nullable InputStream translate(Path file, String beginning, InputStream text)
       throws IOException {
     if (!beginning.contains("\"name\"") || !EVENT.matcher(beginning).find()) {
       return null;
@@ -64,7 +64,7 @@ final class KafkaToolOutput {
   }
 
   /** Returns whether {@code file} is the output of one of these tools. */
-  static boolean isIn(Path file) throws IOException {
+  static boolean matchesFile(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return EVENT.matcher(new String(in.readNBytes(BEGINNING_BYTES), UTF_8)).find();
     }
@@ -76,7 +76,7 @@ final class KafkaToolOutput {
       int start = eventStart(lines);
       if (start >= 0) {
         try {
-          take(JsonReader.parse(lines.bytes(), start, lines.length()), lines);
+          handleEvent(JsonReader.parse(lines.bytes(), start, lines.length()), lines);
         } catch (SyntaxException e) {
           if (lines.isTerminated()) { // An unterminated line means that the writer was killed.
             throw lines.malformed(
@@ -104,33 +104,34 @@ final class KafkaToolOutput {
     return -1;
   }
 
-  private void take(Json event, LineInput line) throws IOException {
+  private void handleEvent(Json event, LineInput line) throws IOException {
     String topic = text(event, "topic");
     String partition = topic + "-" + number(event, "partition");
     Json value = member(event, "value");
     switch (text(event, "name")) {
       case "startup_complete" -> {
         endPoll();
-        tool++;
+        toolIndex++;
       }
       case "producer_send_success" ->
           events.sent.add(
               new KafkaToolEvents.Sent(
-                  tool, new KafkaToolEvents.Message(partition, value), offset(event)));
+                  toolIndex, new KafkaToolEvents.Message(partition, value), offset(event)));
       case "producer_send_error" ->
           events.failed.add(
               new KafkaToolEvents.Failed(
-                  tool, new KafkaToolEvents.Message(topic, value), error(event)));
-      case "partitions_assigned" -> events.polls.add(new KafkaToolEvents.Poll(tool, null));
+                  toolIndex, new KafkaToolEvents.Message(topic, value), error(event)));
+      case "partitions_assigned" -> events.polls.add(new KafkaToolEvents.Poll(toolIndex, null));
       case "record_data" ->
-          given
+          received
               .computeIfAbsent(partition, unused -> new ArrayList<>())
               .add(Json.array(member(event, "offset"), value));
       case "records_consumed" -> {
         List<Json> summary = elements(event, "partitions");
-        if (given.isEmpty()) {
+        if (received.isEmpty()) {
           events.summaries.put(events.polls.size(), summary);
-        } else if (summary.size() != given.size() || !summary.stream().allMatch(this::isGiven)) {
+        } else if (summary.size() != received.size()
+            || !summary.stream().allMatch(this::matchesReceived)) {
           throw line.malformed(
               file,
               1,
@@ -138,8 +139,8 @@ final class KafkaToolOutput {
               "the preceding messages do not belong to this poll: several consumers wrote to this file",
               "give each consumer a separate output file, and pass their directory");
         }
-        events.polls.add(new KafkaToolEvents.Poll(tool, given));
-        given = new LinkedHashMap<>();
+        events.polls.add(new KafkaToolEvents.Poll(toolIndex, received));
+        received = new LinkedHashMap<>();
       }
       default -> {} // Other events neither send nor deliver messages.
     }
@@ -162,14 +163,14 @@ final class KafkaToolOutput {
   }
 
   private void endPoll() {
-    if (!given.isEmpty()) {
-      events.polls.add(new KafkaToolEvents.Poll(tool, given));
-      given = new LinkedHashMap<>();
+    if (!received.isEmpty()) {
+      events.polls.add(new KafkaToolEvents.Poll(toolIndex, received));
+      received = new LinkedHashMap<>();
     }
   }
 
-  private boolean isGiven(Json summary) {
-    List<Json> messages = given.getOrDefault(KafkaToolEvents.partition(summary), List.of());
+  private boolean matchesReceived(Json summary) {
+    List<Json> messages = received.getOrDefault(KafkaToolEvents.partition(summary), List.of());
     return !messages.isEmpty()
         && messages.size() == number(summary, "count")
         && elements(messages.getFirst()).getFirst().equals(member(summary, "minOffset"))

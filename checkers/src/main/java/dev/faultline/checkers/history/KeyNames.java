@@ -33,27 +33,27 @@ final class KeyNames implements BiConsumer<List<Json>, CharSequence> {
   private final Set<String> taken = new HashSet<>();
 
   /** Returns a name that is unique to this combination of text and type marker. */
-  String distinct(String text, char mark) {
-    String spelling = EdnReader.withMark(text, mark);
-    String known = bySpelling.get(spelling);
-    if (known != null) {
-      return known;
+  String uniqueName(String text, char typeMarker) {
+    String spelling = EdnReader.withTypeMarker(text, typeMarker);
+    String existing = bySpelling.get(spelling);
+    if (existing != null) {
+      return existing;
     }
     String name = text;
     while (!taken.add(name)) {
-      name = EdnReader.withMark(name, mark);
+      name = EdnReader.withTypeMarker(name, typeMarker);
     }
     bySpelling.put(spelling, name);
     return name;
   }
 
   @Override
-  public void accept(List<Json> values, CharSequence marks) {
+  public void accept(List<Json> values, CharSequence typeMarkers) {
     if (values.size() == 3
         && values.getFirst() instanceof Json.Text(String f)
         && MICRO_OPERATIONS.contains(f)
         && values.get(1) instanceof Json.Text(String key)) {
-      values.set(1, Json.of(distinct(key, marks.charAt(1))));
+      values.set(1, Json.of(uniqueName(key, typeMarkers.charAt(1))));
     }
   }
 }

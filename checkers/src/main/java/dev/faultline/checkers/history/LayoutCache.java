@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * once per event.
  *
  * <p>A layout consists of the names of an object's members, including those of nested objects, and
- * the {@linkplain EventMembers#kindOf kinds} of their values. The cache passes the first object of
- * each layout to a resolver, and notes by identity where each value went. The resolver's choices
+ * the {@linkplain MemberResolver#kindOf kinds} of their values. The cache passes the first object
+ * of each layout to a resolver, and notes by identity where each value went. The resolver's choices
  * must depend only on the layout. If it computes a value, such as a composite key, it is called for
  * every object of that layout.
  */
@@ -36,10 +36,11 @@ final class LayoutCache {
    * Copies the value with the given index to a meaning, or else to the unrecognized member {@code
    * name}.
    */
-  private record Move(int index, @Nullable Member meaning, String name) {}
+  private record Move(int index, @Nullable EventMember meaning, String name) {}
 
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  private record Layout(String[] names, int[] kinds, Move @Nullable [] moves, boolean hasUnread) {}
+  private record Layout(
+      String[] names, int[] kinds, Move @Nullable [] moves, boolean hasUnrecognized) {}
 
   private final Function<Map<String, Json>, EventFields> resolver;
   private final LongTable byHash = new LongTable();
@@ -64,20 +65,20 @@ final class LayoutCache {
     size = 0;
     hash = 0;
     members.forEach(visitor);
-    int known = byHash.get(hash);
-    if (known == LongTable.NONE) {
-      return learn(resolver.apply(members));
+    int layoutIndex = byHash.get(hash);
+    if (layoutIndex == LongTable.NONE) {
+      return cacheLayout(resolver.apply(members));
     }
-    Layout layout = layouts.get(known);
+    Layout layout = layouts.get(layoutIndex);
     Move[] moves = layout.moves();
     if (moves == null || !matches(layout)) {
       return resolver.apply(members);
     }
     EventFields fields =
-        new EventFields(layout.hasUnread() ? new LinkedHashMap<>() : Collections.emptyMap());
+        new EventFields(layout.hasUnrecognized() ? new LinkedHashMap<>() : Collections.emptyMap());
     for (Move move : moves) {
       if (move.meaning() == null) {
-        fields.unread().put(move.name(), values[move.index()]);
+        fields.unrecognized().put(move.name(), values[move.index()]);
       } else {
         fields.put(move.meaning(), values[move.index()]);
       }
@@ -89,7 +90,7 @@ final class LayoutCache {
     if (size == MAX_MEMBERS) {
       return;
     }
-    int kind = EventMembers.kindOf(value) * (MAX_DEPTH + 1) + depth;
+    int kind = MemberResolver.kindOf(value) * (MAX_DEPTH + 1) + depth;
     names[size] = name;
     kinds[size] = kind;
     values[size++] = value;
@@ -113,7 +114,7 @@ final class LayoutCache {
     return true;
   }
 
-  private EventFields learn(EventFields fields) {
+  private EventFields cacheLayout(EventFields fields) {
     if (size == MAX_MEMBERS || layouts.size() == MAX_LAYOUTS) {
       return fields;
     }
@@ -123,22 +124,22 @@ final class LayoutCache {
     }
     indexes.put(Json.NULL, MAX_MEMBERS);
     List<Move> moves = new ArrayList<>();
-    for (Member member : Member.values()) {
+    for (EventMember member : EventMember.values()) {
       if (fields.has(member)) {
         moves.add(new Move(indexes.getOrDefault(fields.get(member), -1), member, ""));
       }
     }
     fields
-        .unread()
+        .unrecognized()
         .forEach((name, value) -> moves.add(new Move(indexes.getOrDefault(value, -1), null, name)));
-    boolean onlyMoves = moves.stream().allMatch(move -> move.index() >= 0);
+    boolean isCacheable = moves.stream().allMatch(move -> move.index() >= 0);
     byHash.put(hash, layouts.size());
     layouts.add(
         new Layout(
             Arrays.copyOf(names, size),
             Arrays.copyOf(kinds, size),
-            onlyMoves ? moves.toArray(new Move[0]) : null,
-            !fields.unread().isEmpty()));
+            isCacheable ? moves.toArray(new Move[0]) : null,
+            !fields.unrecognized().isEmpty()));
     return fields;
   }
 }

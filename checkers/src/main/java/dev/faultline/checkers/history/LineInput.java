@@ -38,7 +38,7 @@ public final class LineInput {
   private int filled;
   private int position;
 
-  private byte[] piece = new byte[1 << 12];
+  private byte[] current = new byte[1 << 12];
   private int length;
   private long startLine;
   private int startColumn;
@@ -48,9 +48,9 @@ public final class LineInput {
   private long line = 1;
 
   private int column;
-  private boolean array;
-  private boolean closed;
-  private boolean cutOff;
+  private boolean inArray;
+  private boolean arrayClosed;
+  private boolean truncated;
 
   /** Creates a splitter for {@code in}. The caller must close the stream. */
   public LineInput(InputStream in) {
@@ -80,8 +80,8 @@ public final class LineInput {
       while (end < filled && buffer[end] != '\n') {
         end++;
       }
-      makeRoom(end - position);
-      System.arraycopy(buffer, position, piece, length, end - position);
+      ensureCapacity(end - position);
+      System.arraycopy(buffer, position, current, length, end - position);
       length += end - position;
       terminated = end < filled;
       position = terminated ? end + 1 : end;
@@ -96,40 +96,40 @@ public final class LineInput {
    */
   boolean nextObject(Path file) throws IOException {
     int c = readAfterSpace();
-    if (c == '[' && !array && startLine == 0) {
-      array = true;
+    if (c == '[' && !inArray && startLine == 0) {
+      inArray = true;
       c = readAfterSpace();
-    } else if (c == ',' && array) {
+    } else if (c == ',' && inArray) {
       c = readAfterSpace();
     }
-    if (c == ']' && array && !closed) {
-      closed = true;
+    if (c == ']' && inArray && !arrayClosed) {
+      arrayClosed = true;
       c = readAfterSpace();
     }
     startLine = line;
     startColumn = column;
     if (c == END) {
-      cutOff = array && !closed;
+      truncated = inArray && !arrayClosed;
       return false;
     }
-    if (c != '{' || closed) {
+    if (c != '{' || arrayClosed) {
       throw malformed(
           file,
           1,
           1,
-          closed
+          arrayClosed
               ? "unexpected text after the array"
               : "expected an object, found '" + (char) c + "'",
           "events must be JSON objects, either in sequence or in one array");
     }
-    terminated = isWhole();
-    cutOff = !terminated;
+    terminated = readRestOfObject();
+    truncated = !terminated;
     return terminated;
   }
 
   /** Reads the rest of an object after its opening brace. Returns false if the input ends first. */
-  private boolean isWhole() throws IOException {
-    piece[0] = '{';
+  private boolean readRestOfObject() throws IOException {
+    current[0] = '{';
     length = 1;
     int depth = 1;
     boolean inString = false;
@@ -157,8 +157,8 @@ public final class LineInput {
         escaped = c == '\\' && inString && !escaped;
       }
       column = columnOffset + end;
-      makeRoom(end - position);
-      System.arraycopy(bytes, position, piece, length, end - position);
+      ensureCapacity(end - position);
+      System.arraycopy(bytes, position, current, length, end - position);
       length += end - position;
       position = end;
     }
@@ -166,7 +166,7 @@ public final class LineInput {
   }
 
   public byte[] bytes() {
-    return piece;
+    return current;
   }
 
   public int length() {
@@ -183,12 +183,13 @@ public final class LineInput {
   }
 
   String text() {
-    return new String(piece, 0, length, StandardCharsets.UTF_8);
+    return new String(current, 0, length, StandardCharsets.UTF_8);
   }
 
-  boolean contains(byte[] word) {
-    for (int i = 0; i + word.length <= length; i++) {
-      if (piece[i] == word[0] && Arrays.equals(piece, i, i + word.length, word, 0, word.length)) {
+  boolean contains(byte[] needle) {
+    for (int i = 0; i + needle.length <= length; i++) {
+      if (current[i] == needle[0]
+          && Arrays.equals(current, i, i + needle.length, needle, 0, needle.length)) {
         return true;
       }
     }
@@ -197,7 +198,7 @@ public final class LineInput {
 
   boolean isBlank() {
     int i = 0;
-    while (i < length && (piece[i] == ' ' || piece[i] == '\t' || piece[i] == '\r')) {
+    while (i < length && (current[i] == ' ' || current[i] == '\t' || current[i] == '\r')) {
       i++;
     }
     return i == length;
@@ -215,8 +216,8 @@ public final class LineInput {
    * Returns whether the input ended inside an object or the enclosing array. Call this after the
    * last object.
    */
-  boolean isCutOff() {
-    return cutOff;
+  boolean isTruncated() {
+    return truncated;
   }
 
   HistoryFormatException malformed(Path file, SyntaxException e, String remedy) {
@@ -266,7 +267,7 @@ public final class LineInput {
     return filled > 0;
   }
 
-  private void makeRoom(int bytes) throws IOException {
+  private void ensureCapacity(int bytes) throws IOException {
     if (length + bytes > maxMegabytes << 20) {
       String problem = "the line or event exceeds the limit of " + maxMegabytes + " MB";
       throw source == null
@@ -274,9 +275,10 @@ public final class LineInput {
           : new HistoryFormatException(
               source, startLine, startColumn, problem, "look for a missing quote or line break");
     }
-    if (length + bytes > piece.length) {
-      piece =
-          Arrays.copyOf(piece, Math.clamp(2L * piece.length, length + bytes, maxMegabytes << 20));
+    if (length + bytes > current.length) {
+      current =
+          Arrays.copyOf(
+              current, Math.clamp(2L * current.length, length + bytes, maxMegabytes << 20));
     }
   }
 }

@@ -31,7 +31,7 @@ final class LoggedEvents extends GeneratedTextStream {
     this.lines = new LineInput(file, text);
   }
 
-  static @Nullable InputStream in(Path file, String beginning, InputStream text) {
+  static @Nullable InputStream translate(Path file, String beginning, InputStream text) {
     // Jepsen's log has its own format, and quotes events in its analysis.
     boolean isLog =
         beginning.indexOf('{') >= 0
@@ -40,7 +40,7 @@ final class LoggedEvents extends GeneratedTextStream {
             && !beginning.contains("jepsen.")
             && !beginning.contains("\t:invoke\t")
             && beginning.lines().anyMatch(LoggedEvents::hasPrefixedEvent)
-            && !OperationTable.isAt(beginning);
+            && !OperationTable.matchesStart(beginning);
     return isLog ? new LoggedEvents(file, text) : null;
   }
 
@@ -84,7 +84,7 @@ final class LoggedEvents extends GeneratedTextStream {
   }
 
   @Override
-  @Nullable String next() throws IOException {
+  @Nullable String nextChunk() throws IOException {
     if (!lines.next()) {
       return null;
     }

@@ -4,7 +4,8 @@ import java.util.Arrays;
 
 /**
  * A hash table from {@code long} keys to {@code int} values, with open addressing. Runs of {@link
- * #LINE} consecutive keys use adjacent slots, which improves cache locality for sequential keys.
+ * #RUN_LENGTH} consecutive keys use adjacent slots, which improves cache locality for sequential
+ * keys.
  */
 public final class LongTable {
 
@@ -12,42 +13,42 @@ public final class LongTable {
   public static final int NONE = Integer.MIN_VALUE;
 
   private static final int INITIAL_SLOTS = 16;
-  private static final int LINE_BITS = 3;
-  private static final int LINE = 1 << LINE_BITS;
+  private static final int RUN_BITS = 3;
+  private static final int RUN_LENGTH = 1 << RUN_BITS;
 
   private long[] keys = new long[INITIAL_SLOTS];
-  private int[] numbers = new int[INITIAL_SLOTS];
+  private int[] values = new int[INITIAL_SLOTS];
   private int size;
 
   /** Creates an empty table. */
   public LongTable() {
-    Arrays.fill(numbers, NONE);
+    Arrays.fill(values, NONE);
   }
 
   /** Returns the value for {@code key}, or {@link #NONE}. */
   public int get(long key) {
-    return numbers[slot(key)];
+    return values[slot(key)];
   }
 
   /** Adds a mapping. The key must not be present yet. */
-  public void put(long key, int number) {
-    if (2 * ++size > numbers.length) {
+  public void put(long key, int value) {
+    if (2 * ++size > values.length) {
       grow();
     }
     int slot = slot(key);
     keys[slot] = key;
-    numbers[slot] = number;
+    values[slot] = value;
   }
 
-  public long bytes() {
-    return (long) numbers.length * (Long.BYTES + Integer.BYTES);
+  public long sizeBytes() {
+    return (long) values.length * (Long.BYTES + Integer.BYTES);
   }
 
   private int slot(long key) {
-    long hash = (key >> LINE_BITS) * 0x9e3779b97f4a7c15L;
-    int mask = numbers.length - 1;
-    int slot = ((int) (hash >>> Integer.SIZE) * LINE | ((int) key & (LINE - 1))) & mask;
-    while (numbers[slot] != NONE && keys[slot] != key) {
+    long hash = (key >> RUN_BITS) * 0x9e3779b97f4a7c15L;
+    int mask = values.length - 1;
+    int slot = ((int) (hash >>> Integer.SIZE) * RUN_LENGTH | ((int) key & (RUN_LENGTH - 1))) & mask;
+    while (values[slot] != NONE && keys[slot] != key) {
       slot = (slot + 1) & mask;
     }
     return slot;
@@ -55,15 +56,15 @@ public final class LongTable {
 
   private void grow() {
     long[] oldKeys = keys;
-    int[] oldNumbers = numbers;
-    keys = new long[2 * oldNumbers.length];
-    numbers = new int[keys.length];
-    Arrays.fill(numbers, NONE);
-    for (int i = 0; i < oldNumbers.length; i++) {
-      if (oldNumbers[i] != NONE) {
+    int[] oldValues = values;
+    keys = new long[2 * oldValues.length];
+    values = new int[keys.length];
+    Arrays.fill(values, NONE);
+    for (int i = 0; i < oldValues.length; i++) {
+      if (oldValues[i] != NONE) {
         int slot = slot(oldKeys[i]);
         keys[slot] = oldKeys[i];
-        numbers[slot] = oldNumbers[i];
+        values[slot] = oldValues[i];
       }
     }
   }

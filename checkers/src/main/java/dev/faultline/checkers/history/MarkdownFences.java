@@ -17,7 +17,7 @@ final class MarkdownFences extends GeneratedTextStream {
 
   private final Path file;
   private final LineInput lines;
-  private long foundAt;
+  private long historyLine;
 
   private MarkdownFences(Path file, InputStream text) {
     super(text);
@@ -25,22 +25,22 @@ final class MarkdownFences extends GeneratedTextStream {
     this.lines = new LineInput(file, text);
   }
 
-  static @Nullable InputStream in(Path file, String beginning, InputStream text) {
+  static @Nullable InputStream translate(Path file, String beginning, InputStream text) {
     if (!beginning.contains("```") && !beginning.contains("~~~")) {
       return null;
     }
     Matcher fences = FENCE.matcher(beginning);
-    int open = -1;
+    int blockStart = -1;
     while (fences.find()) {
-      if (open < 0) {
-        open = fences.end();
-      } else if (holdsHistory(beginning.substring(open, fences.start()))) {
+      if (blockStart < 0) {
+        blockStart = fences.end();
+      } else if (holdsHistory(beginning.substring(blockStart, fences.start()))) {
         return new MarkdownFences(file, text);
       } else {
-        open = -1;
+        blockStart = -1;
       }
     }
-    return open >= 0 && holdsHistory(beginning.substring(open))
+    return blockStart >= 0 && holdsHistory(beginning.substring(blockStart))
         ? new MarkdownFences(file, text)
         : null;
   }
@@ -48,46 +48,47 @@ final class MarkdownFences extends GeneratedTextStream {
   private static boolean holdsHistory(String content) {
     return HistoryFormat.DATA.matcher(content).lookingAt()
         ? HistoryFormat.containsEvent(content)
-        : OperationTable.isAt(content);
+        : OperationTable.matchesStart(content);
   }
 
   @Override
-  @Nullable String next() throws IOException {
+  @Nullable String nextChunk() throws IOException {
     if (!lines.next()) {
       return null;
     }
     Matcher fence = FENCE.matcher(lines.text().stripTrailing());
-    return fence.matches() ? "\n" + content(fence.group(1)) : "\n";
+    return fence.matches() ? "\n" + readBlock(fence.group(1)) : "\n";
   }
 
   /**
    * Reads up to the closing fence. Returns the content if it is a history, and otherwise as many
    * blank lines.
    */
-  private String content(String mark) throws IOException {
-    long opened = lines.line();
+  private String readBlock(String fence) throws IOException {
+    long openingLine = lines.line();
     StringBuilder content = new StringBuilder();
     boolean isClosed = false;
     while (!isClosed && lines.next()) {
       String line = lines.text();
       isClosed =
-          line.strip().startsWith(mark) && line.strip().chars().allMatch(c -> c == mark.charAt(0));
+          line.strip().startsWith(fence)
+              && line.strip().chars().allMatch(c -> c == fence.charAt(0));
       content.append(isClosed ? "" : line).append(lines.isTerminated() ? "\n" : "");
     }
     String text = content.toString();
     if (!holdsHistory(text)) {
       return text.replaceAll("[^\n]", "");
     }
-    if (foundAt > 0) {
+    if (historyLine > 0) {
       throw new HistoryFormatException(
           file,
           "it contains several histories, in the code blocks at lines "
-              + foundAt
+              + historyLine
               + " and "
-              + opened,
+              + openingLine,
           "copy the one to check into a separate file");
     }
-    foundAt = opened;
+    historyLine = openingLine;
     return text;
   }
 }

@@ -32,54 +32,60 @@ import java.util.OptionalLong;
 final class OperationRecords {
 
   /** The invocation and completion of an operation, before their process and times are assigned. */
-  record Outcome(Event invocation, Event completion) {}
+  record EventPair(Event invocation, Event completion) {}
 
-  private static final Member[] IN_COMPLETION = {
-    Member.SUCCESS, Member.UNKNOWN, Member.ERROR, Member.META
+  private static final EventMember[] COMPLETION_MEMBERS = {
+    EventMember.SUCCESS, EventMember.UNKNOWN, EventMember.ERROR, EventMember.META
   };
   private static final Json PROCESS = Json.of(0);
   private static final Json INVOKE = Json.of("invoke");
   private static final Json OK = Json.of("ok");
 
   /** Functions that take no argument, so that a single value in their record is the result. */
-  private static final List<String> ASKING = List.of("read", "dequeue", "pop", "drain", "generate");
+  private static final List<String> NO_ARGUMENT_FUNCTIONS =
+      List.of("read", "dequeue", "pop", "drain", "generate");
 
   private final OperationTimeline timeline = new OperationTimeline();
   private final JsonReader json = new JsonReader();
-  private final Map<String, Operation> functions = new HashMap<>();
-  private final EventMembers names;
+  private final Map<String, FunctionInfo> functions = new HashMap<>();
+  private final MemberResolver memberResolver;
   private final LayoutCache layouts;
-  private final EventMaker maker;
+  private final EventFactory eventFactory;
   private final EtcdRecord etcd;
 
   /** Whether any time has a fraction, in which case integers are seconds too. */
-  private final boolean fractions;
+  private final boolean hasFractionalTimes;
 
-  /** A function's name in lower case, and whether it is among {@link #ASKING}. */
-  private record Operation(Json.Text f, boolean asks) {
-    static Operation named(String name) {
+  /** A function's name in lower case, and whether it is among {@link #NO_ARGUMENT_FUNCTIONS}. */
+  private record FunctionInfo(Json.Text f, boolean takesNoArgument) {
+    static FunctionInfo named(String name) {
       String f = name.toLowerCase(Locale.ROOT);
-      return new Operation(new Json.Text(f), ASKING.contains(Synonyms.usual(f)));
+      return new FunctionInfo(
+          new Json.Text(f), NO_ARGUMENT_FUNCTIONS.contains(Synonyms.canonical(f)));
     }
   }
 
-  private OperationRecords(Map<String, Member> memberMapping, boolean fractions) {
-    this.fractions = fractions;
-    names = new EventMembers(memberMapping);
+  private OperationRecords(Map<String, EventMember> memberMapping, boolean hasFractionalTimes) {
+    this.hasFractionalTimes = hasFractionalTimes;
+    memberResolver = new MemberResolver(memberMapping);
     layouts = new LayoutCache(this::resolve);
-    maker = new EventMaker(memberMapping, IndependentKeys::name, EventWords::plain, true);
-    etcd = new EtcdRecord(maker.doubts(), name -> memberMapping.get(name) == Member.NOTHING);
+    eventFactory =
+        new EventFactory(memberMapping, IndependentKeys::name, EventSyntax::normalize, true);
+    etcd =
+        new EtcdRecord(
+            eventFactory.ambiguities(), name -> memberMapping.get(name) == EventMember.NOTHING);
   }
 
   /**
    * Reads the history in {@code file}, or returns empty if its first object is not an operation
    * record.
    */
-  static Optional<History> read(Path file, Map<String, Member> memberMapping) throws IOException {
+  static Optional<History> read(Path file, Map<String, EventMember> memberMapping)
+      throws IOException {
     return new OperationRecords(memberMapping, false).readAll(file, memberMapping);
   }
 
-  private Optional<History> readAll(Path file, Map<String, Member> memberMapping)
+  private Optional<History> readAll(Path file, Map<String, EventMember> memberMapping)
       throws IOException {
     try (HistoryInput in = HistoryReader.open(file)) {
       LineInput objects = new LineInput(in);
@@ -98,25 +104,25 @@ final class OperationRecords {
           throw objects.malformed(file, 1, 1, e.problem(), e.remedy());
         }
       }
-      return Optional.of(history(file, objects.isCutOff() || in.isCutOff()));
+      return Optional.of(history(file, objects.isTruncated() || in.isTruncated()));
     }
   }
 
   private History history(Path file, boolean truncated) throws HistoryFormatException {
     if (truncated) {
-      maker.doubts().add(Doubts.TRUNCATED);
+      eventFactory.ambiguities().add(Ambiguities.TRUNCATED);
     }
-    Doubt doubt = maker.doubt().orElse(null);
+    Doubt ambiguity = eventFactory.ambiguity().orElse(null);
     HistoryBuilder builder = new HistoryBuilder();
     timeline.forEachEvent(builder::append);
-    History history = builder.build(truncated, null, Map.of(), doubt);
-    if (!IndependentKeys.areIn(history)) {
+    History history = builder.build(truncated, null, Map.of(), ambiguity);
+    if (!IndependentKeys.areEmbeddedIn(history)) {
       return history;
     }
-    List<PlacedEvent> events = new ArrayList<>();
-    timeline.forEachEvent(event -> events.add(new PlacedEvent(event, 1, 1)));
+    List<LocatedEvent> events = new ArrayList<>();
+    timeline.forEachEvent(event -> events.add(new LocatedEvent(event, 1, 1)));
     return HistoryImport.ofJson(
-        file, events, truncated, Map.of(), doubt, Optional.of(EventOrder.FILE));
+        file, events, truncated, Map.of(), ambiguity, Optional.of(EventOrder.FILE));
   }
 
   private Map<String, Json> parse(LineInput object) {
@@ -126,38 +132,39 @@ final class OperationRecords {
 
   private boolean isRecord(LineInput object) {
     try {
-      EventFields members = names.understood(parse(object), true);
-      return members.has(Member.CALL) && !Member.TYPE.canBe(members.get(Member.TYPE));
+      EventFields members = memberResolver.resolve(parse(object), true);
+      return members.has(EventMember.CALL)
+          && !EventMember.TYPE.accepts(members.get(EventMember.TYPE));
     } catch (SyntaxException unused) {
       return false; // The event parser will report the error.
     }
   }
 
   private EventFields resolve(Map<String, Json> record) {
-    Map<String, Json> given = new LinkedHashMap<>(record);
-    Json input = remove(given, "input");
-    Json output = remove(given, "output");
+    Map<String, Json> rawMembers = new LinkedHashMap<>(record);
+    Json input = remove(rawMembers, "input");
+    Json output = remove(rawMembers, "output");
     if (!EtcdRecord.isRequest(input)) {
-      unite(given, input, output);
-      return names.understood(given, true);
+      mergeInputAndOutput(rawMembers, input, output);
+      return memberResolver.resolve(rawMembers, true);
     }
-    EventFields members = names.understood(given, true);
-    members.put(Member.VALUE, input);
-    members.put(Member.ANSWER, output);
+    EventFields members = memberResolver.resolve(rawMembers, true);
+    members.put(EventMember.VALUE, input);
+    members.put(EventMember.ANSWER, output);
     return members;
   }
 
   /**
    * Adds a record. Returns false if its times show that the file must be read with {@link
-   * #fractions}.
+   * #hasFractionalTimes}.
    */
   private boolean add(EventFields members) {
-    Json called = members.find(Member.CALL);
+    Json called = members.find(EventMember.CALL);
     if (called == null) {
       throw malformed("the operation has no Call", "give the time of its invocation");
     }
-    Json returned = members.get(Member.RETURN);
-    if (!fractions && (hasFraction(called) || hasFraction(returned))) {
+    Json returned = members.get(EventMember.RETURN);
+    if (!hasFractionalTimes && (hasFraction(called) || hasFraction(returned))) {
       return false;
     }
     long call = nanos("Call", called);
@@ -171,13 +178,13 @@ final class OperationRecords {
           "the operation returned at " + end + ", before its call at " + call,
           "take both times from one monotonic clock");
     }
-    Json input = members.get(Member.VALUE);
-    Outcome outcome =
+    Json input = members.get(EventMember.VALUE);
+    EventPair pair =
         EtcdRecord.isRequest(input)
-            ? etcd.outcome(input, members.get(Member.ANSWER))
-            : outcome(members);
-    if (outcome != null) {
-      timeline.add(members.get(Member.PROCESS), call, end, outcome);
+            ? etcd.toEvents(input, members.get(EventMember.ANSWER))
+            : toEvents(members);
+    if (pair != null) {
+      timeline.add(members.get(EventMember.PROCESS), call, end, pair);
     }
     return true;
   }
@@ -198,11 +205,11 @@ final class OperationRecords {
   }
 
   /** Merges an operation's input and output into its top-level members. */
-  private static void unite(Map<String, Json> members, Json input, Json output) {
-    if (input instanceof Json.Obj(Map<String, Json> asked)) {
-      asked.forEach(members::put);
+  private static void mergeInputAndOutput(Map<String, Json> members, Json input, Json output) {
+    if (input instanceof Json.Obj(Map<String, Json> inputMembers)) {
+      inputMembers.forEach(members::put);
     } else if (input instanceof Json.Text
-        && members.keySet().stream().noneMatch(name -> Member.F.rank(name) >= 0)) {
+        && members.keySet().stream().noneMatch(name -> EventMember.F.rank(name) >= 0)) {
       members.put("f", input);
     } else if (!(input instanceof Json.Null)) {
       members.put("value", input);
@@ -214,7 +221,7 @@ final class OperationRecords {
   }
 
   private long nanos(String member, Json time) {
-    OptionalLong nanos = TimeScale.nanos(time, fractions);
+    OptionalLong nanos = TimeScale.toNanos(time, hasFractionalTimes);
     if (nanos.isEmpty()) {
       throw malformed(
           member + " is " + JsonWriter.toString(time), "it must be a time, such as an integer");
@@ -226,27 +233,28 @@ final class OperationRecords {
    * Splits a record into an invocation and a completion, and parses them like events of any foreign
    * format.
    */
-  private Outcome outcome(EventFields members) {
-    if (!(members.get(Member.F) instanceof Json.Text(String reported))) {
+  private EventPair toEvents(EventFields members) {
+    if (!(members.get(EventMember.F) instanceof Json.Text(String reported))) {
       throw malformed(
           "the input does not name an operation",
           "expected an input such as {\"op\":\"write\",\"key\":\"x\",\"value\":3}");
     }
-    Operation operation = functions.computeIfAbsent(reported, Operation::named);
-    boolean asks = operation.asks();
-    Json value = members.get(Member.VALUE);
-    boolean isAnswer = asks && !members.has(Member.ANSWER);
-    boolean isNothing = asks && (members.has(Member.KEY) || value.equals(Json.of("")));
-    Json argument = isAnswer || isNothing ? Json.NULL : value;
+    FunctionInfo operation = functions.computeIfAbsent(reported, FunctionInfo::named);
+    boolean takesNoArgument = operation.takesNoArgument();
+    Json value = members.get(EventMember.VALUE);
+    boolean valueIsResult = takesNoArgument && !members.has(EventMember.ANSWER);
+    boolean valueIsPlaceholder =
+        takesNoArgument && (members.has(EventMember.KEY) || value.equals(Json.of("")));
+    Json argument = valueIsResult || valueIsPlaceholder ? Json.NULL : value;
     EventFields invoked = event(members, operation.f(), INVOKE, argument);
-    EventFields completed = event(members, operation.f(), OK, isAnswer ? value : argument);
-    completed.put(Member.ANSWER, isAnswer ? null : members.get(Member.ANSWER));
-    for (Member member : IN_COMPLETION) {
+    EventFields completed = event(members, operation.f(), OK, valueIsResult ? value : argument);
+    completed.put(EventMember.ANSWER, valueIsResult ? null : members.get(EventMember.ANSWER));
+    for (EventMember member : COMPLETION_MEMBERS) {
       completed.put(member, members.find(member));
     }
-    Event invocation = maker.make(invoked);
-    Event completion = maker.make(completed);
-    if (completion.value() instanceof Json.Null && !asks) {
+    Event invocation = eventFactory.create(invoked);
+    Event completion = eventFactory.create(completed);
+    if (completion.value() instanceof Json.Null && !takesNoArgument) {
       completion = completion.withValue(invocation.value());
     }
     // After a timeout, false is only the zero value of the result.
@@ -256,7 +264,7 @@ final class OperationRecords {
             && completion.value().equals(Json.of(false))
             && (completion.type() == EventType.OK
                 || (error != null && error.code().equals(OperationError.COMPARE_FAILED)));
-    return new Outcome(
+    return new EventPair(
         invocation,
         refused
             ? invocation.fail(
@@ -267,15 +275,17 @@ final class OperationRecords {
   private static EventFields event(EventFields record, Json.Text f, Json type, Json value) {
     EventFields event =
         new EventFields(
-            record.unread().isEmpty() ? record.unread() : new LinkedHashMap<>(record.unread()));
-    event.put(Member.PROCESS, PROCESS);
-    event.put(Member.TYPE, type);
-    event.put(Member.F, f);
-    event.put(Member.KEY, record.find(Member.KEY));
-    event.put(Member.VALUE, value);
-    if (EventMembers.hasOldAndNew(f.value())) {
-      event.put(Member.OLD, record.get(Member.OLD));
-      event.put(Member.NEW, record.get(Member.NEW));
+            record.unrecognized().isEmpty()
+                ? record.unrecognized()
+                : new LinkedHashMap<>(record.unrecognized()));
+    event.put(EventMember.PROCESS, PROCESS);
+    event.put(EventMember.TYPE, type);
+    event.put(EventMember.F, f);
+    event.put(EventMember.KEY, record.find(EventMember.KEY));
+    event.put(EventMember.VALUE, value);
+    if (MemberResolver.hasOldAndNew(f.value())) {
+      event.put(EventMember.OLD, record.get(EventMember.OLD));
+      event.put(EventMember.NEW, record.get(EventMember.NEW));
     }
     return event;
   }

@@ -28,22 +28,24 @@ final class OperationTable extends GeneratedTextStream {
    * The number of lines searched for the header, which may follow a title or Excel's delimiter
    * hint.
    */
-  private static final int LINES_TO_HEADER = 10;
+  private static final int HEADER_SEARCH_LINES = 10;
 
   private static final int MAX_ROW_MEGABYTES = 16;
   private static final int MAX_ROW_LINES = 1_000;
   private static final int MAX_COLUMNS = 10_000;
 
-  private static final int FEWEST_COLUMNS = 3;
+  private static final int MIN_COLUMNS = 3;
   private static final Pattern NAME = Pattern.compile("[A-Za-z][\\w .()/:-]*");
 
-  private static final List<Member> WHAT = List.of(Member.F, Member.TYPE);
-  private static final List<Member> WHO_OR_WHEN = List.of(Member.PROCESS, Member.TIME, Member.CALL);
+  private static final List<EventMember> OPERATION_COLUMNS =
+      List.of(EventMember.F, EventMember.TYPE);
+  private static final List<EventMember> PROCESS_OR_TIME_COLUMNS =
+      List.of(EventMember.PROCESS, EventMember.TIME, EventMember.CALL);
 
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
 
-  private static final List<String> NOTHING = List.of("null", "nil", "NULL", "None");
+  private static final List<String> NULL_LITERALS = List.of("null", "nil", "NULL", "None");
 
   /** A cell and the character position in its line at which it starts, counting from 1. */
   private record Cell(String text, int column) {}
@@ -61,12 +63,12 @@ final class OperationTable extends GeneratedTextStream {
     this.lines = new LineInput(file, text, MAX_ROW_MEGABYTES);
   }
 
-  static @Nullable InputStream in(Path file, String beginning, InputStream text) {
-    boolean isOfMac = beginning.indexOf('\n') < 0 && beginning.indexOf('\r') >= 0;
-    if (!isAt(isOfMac ? beginning.replace('\r', '\n') : beginning)) {
+  static @Nullable InputStream translate(Path file, String beginning, InputStream text) {
+    boolean hasCrLineEndings = beginning.indexOf('\n') < 0 && beginning.indexOf('\r') >= 0;
+    if (!matchesStart(hasCrLineEndings ? beginning.replace('\r', '\n') : beginning)) {
       return null;
     }
-    if (!isOfMac) {
+    if (!hasCrLineEndings) {
       return new OperationTable(file, text);
     }
     // Spreadsheets on macOS still end lines with a carriage return.
@@ -85,8 +87,8 @@ final class OperationTable extends GeneratedTextStream {
   }
 
   /** Returns whether one of the first lines of {@code beginning} is the header of such a table. */
-  static boolean isAt(String beginning) {
-    return beginning.lines().limit(LINES_TO_HEADER).anyMatch(line -> header(line) != null);
+  static boolean matchesStart(String beginning) {
+    return beginning.lines().limit(HEADER_SEARCH_LINES).anyMatch(line -> header(line) != null);
   }
 
   private static @Nullable Header header(String line) {
@@ -100,64 +102,65 @@ final class OperationTable extends GeneratedTextStream {
       while (!names.isEmpty() && names.getLast().isEmpty()) {
         names = names.subList(0, names.size() - 1);
       }
-      if (names.size() >= FEWEST_COLUMNS
+      if (names.size() >= MIN_COLUMNS
           && names.stream().allMatch(name -> name.isEmpty() || NAME.matcher(name).matches())
-          && isAny(names, WHAT)
-          && isAny(names, WHO_OR_WHEN)) {
+          && hasAnyColumn(names, OPERATION_COLUMNS)
+          && hasAnyColumn(names, PROCESS_OR_TIME_COLUMNS)) {
         return new Header(names, delimiter);
       }
     }
     return null;
   }
 
-  private static boolean isAny(List<String> names, List<Member> meant) {
-    return names.stream().anyMatch(name -> meant.stream().anyMatch(each -> each.rank(name) >= 0));
+  private static boolean hasAnyColumn(List<String> names, List<EventMember> meanings) {
+    return names.stream()
+        .anyMatch(name -> meanings.stream().anyMatch(each -> each.rank(name) >= 0));
   }
 
   @Override
-  @Nullable String next() throws IOException {
+  @Nullable String nextChunk() throws IOException {
     if (!lines.next()) {
       return null;
     }
     String line = lines.text();
-    long first = lines.line();
-    Header known = header;
-    if (known == null) {
+    long firstLine = lines.line();
+    Header currentHeader = header;
+    if (currentHeader == null) {
       header = header(line.stripTrailing());
-      refuseTwice(header);
+      rejectDuplicateColumns(header);
       return "\n";
     }
-    List<Cell> cells = cells(line.stripTrailing(), known.delimiter());
+    List<Cell> cells = cells(line.stripTrailing(), currentHeader.delimiter());
     StringBuilder row = new StringBuilder(cells == null ? line : "");
     while (cells == null) {
       if (!lines.next()) {
-        throw malformed(first, 1, "unterminated quoted field", "add the closing quote");
+        throw malformed(firstLine, 1, "unterminated quoted field", "add the closing quote");
       }
-      if (lines.line() - first >= MAX_ROW_LINES
+      if (lines.line() - firstLine >= MAX_ROW_LINES
           || row.length() + lines.length() > MAX_ROW_MEGABYTES << 20) {
         throw malformed(
-            first,
+            firstLine,
             1,
             "the row exceeds the limit of %d lines or %d MB"
                 .formatted(MAX_ROW_LINES, MAX_ROW_MEGABYTES),
             "look for a missing closing quote");
       }
-      String more = lines.text();
-      row.append('\n').append(more);
-      if (more.indexOf('"') >= 0) {
-        cells = cells(row.toString().stripTrailing(), known.delimiter());
+      String nextLine = lines.text();
+      row.append('\n').append(nextLine);
+      if (nextLine.indexOf('"') >= 0) {
+        cells = cells(row.toString().stripTrailing(), currentHeader.delimiter());
       }
     }
     if (cells.size() > MAX_COLUMNS) {
       throw malformed(
-          first,
+          firstLine,
           1,
           "the row exceeds the limit of " + MAX_COLUMNS + " columns",
           "look for a missing quote or line break");
     }
-    String blanks = "\n".repeat((int) (lines.line() - first));
-    boolean isTorn = !lines.isTerminated() && cells.size() < known.names().size();
-    return (isTorn ? "{" : object(known, cells, first))
+    String blanks = "\n".repeat((int) (lines.line() - firstLine));
+    boolean isTorn = !lines.isTerminated() && cells.size() < currentHeader.names().size();
+    return (isTorn ? "{" : object(currentHeader, cells, firstLine))
         + blanks
         + (lines.isTerminated() ? "\n" : "");
   }
@@ -188,7 +191,7 @@ final class OperationTable extends GeneratedTextStream {
   }
 
   private static Json value(String text) {
-    if (NOTHING.contains(text)) {
+    if (NULL_LITERALS.contains(text)) {
       return Json.NULL;
     }
     if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
@@ -202,7 +205,7 @@ final class OperationTable extends GeneratedTextStream {
     }
   }
 
-  private void refuseTwice(@Nullable Header header) throws IOException {
+  private void rejectDuplicateColumns(@Nullable Header header) throws IOException {
     Set<String> names = new HashSet<>();
     for (String name : header == null ? List.<String>of() : header.names()) {
       if (!name.isEmpty() && !names.add(name)) {

@@ -29,10 +29,11 @@ final class OperationTimeline {
   }
 
   /** An operation. Its invocation has the function and key of its completion. */
-  private record Operation(Client client, long call, long end, Json argument, Event completion) {
+  private record Operation(
+      Client client, long callTime, long returnTime, Json argument, Event completion) {
     Event invocation(int process, long origin) {
       return new Event(
-          call - origin,
+          callTime - origin,
           process,
           EventType.INVOKE,
           completion.f(),
@@ -44,46 +45,50 @@ final class OperationTimeline {
     }
   }
 
-  private record Pending(long end, int index, int process) implements Comparable<Pending> {
+  private record Pending(long returnTime, int index, int process) implements Comparable<Pending> {
     @Override
     public int compareTo(Pending other) {
-      return end == other.end ? Integer.compare(index, other.index) : Long.compare(end, other.end);
+      return returnTime == other.returnTime
+          ? Integer.compare(index, other.index)
+          : Long.compare(returnTime, other.returnTime);
     }
   }
 
   private final Map<Json, Client> clients = new LinkedHashMap<>();
   private final List<Operation> operations = new ArrayList<>();
 
-  void add(Json client, long call, long end, OperationRecords.Outcome outcome) {
+  void add(Json client, long callTime, long returnTime, OperationRecords.EventPair events) {
     operations.add(
         new Operation(
             clients.computeIfAbsent(client, Client::new),
-            call,
-            end,
-            outcome.invocation().value(),
-            outcome.completion()));
+            callTime,
+            returnTime,
+            events.invocation().value(),
+            events.completion()));
   }
 
   /** Passes all events to {@code sink} in the order of their times. */
   void forEachEvent(Consumer<Event> sink) {
-    operations.sort((first, second) -> Long.compare(first.call(), second.call()));
-    long origin = operations.isEmpty() ? 0 : Math.min(0, operations.getFirst().call());
+    operations.sort((first, second) -> Long.compare(first.callTime(), second.callTime()));
+    long origin = operations.isEmpty() ? 0 : Math.min(0, operations.getFirst().callTime());
     ProcessNames processes = new ProcessNames();
     for (Client client : clients.values()) {
       // Reserve the clients' own numbers before assigning additional processes.
       client.idleProcesses.clear();
       client.idleProcesses.add(
-          processes.knows(client.name) ? processes.unnamed() : processes.number(client.name));
+          processes.contains(client.name)
+              ? processes.allocateUnnamed()
+              : processes.number(client.name));
     }
     PriorityQueue<Pending> pending = new PriorityQueue<>();
     for (int i = 0; i < operations.size(); i++) {
       Operation operation = operations.get(i);
-      completeBefore(operation.call(), pending, origin, sink);
+      completeBefore(operation.callTime(), pending, origin, sink);
       Integer idle = operation.client().idleProcesses.poll();
-      int process = idle == null ? processes.unnamed() : idle;
+      int process = idle == null ? processes.allocateUnnamed() : idle;
       sink.accept(operation.invocation(process, origin));
-      if (operation.end() != NEVER) {
-        pending.add(new Pending(operation.end(), i, process));
+      if (operation.returnTime() != NEVER) {
+        pending.add(new Pending(operation.returnTime(), i, process));
       }
     }
     completeBefore(NEVER, pending, origin, sink);
@@ -91,10 +96,10 @@ final class OperationTimeline {
 
   private void completeBefore(
       long time, PriorityQueue<Pending> pending, long origin, Consumer<Event> sink) {
-    while (!pending.isEmpty() && pending.element().end() < time) {
+    while (!pending.isEmpty() && pending.element().returnTime() < time) {
       Pending next = pending.remove();
       Operation operation = operations.get(next.index());
-      sink.accept(operation.completion().by(next.process(), next.end() - origin));
+      sink.accept(operation.completion().by(next.process(), next.returnTime() - origin));
       if (operation.completion().type() != EventType.INFO) {
         operation.client().idleProcesses.add(next.process());
       }

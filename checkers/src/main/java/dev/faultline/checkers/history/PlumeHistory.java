@@ -46,7 +46,7 @@ final class PlumeHistory {
     final Json emptyRead;
 
     /** Whether a committed transaction writes 0 to it. */
-    boolean isReset;
+    boolean isZeroWritten;
 
     Key(Json name) {
       this.name = name;
@@ -73,7 +73,7 @@ final class PlumeHistory {
   private PlumeHistory() {}
 
   /** Returns whether a file that starts with {@code text} has this format. */
-  static boolean isAt(String text) {
+  static boolean matchesStart(String text) {
     return BEGINNING.matcher(text).lookingAt();
   }
 
@@ -97,7 +97,7 @@ final class PlumeHistory {
               "expected r(key,value,session,transaction) or w(...) with four integers");
         }
       }
-      return reader.history(truncated || in.isCutOff());
+      return reader.history(truncated || in.isTruncated());
     }
   }
 
@@ -132,12 +132,12 @@ final class PlumeHistory {
 
   private History history(boolean truncated) {
     sessions.clear();
-    Doubts doubts = new Doubts();
+    Ambiguities ambiguities = new Ambiguities();
     if (truncated) {
-      doubts.add(Doubts.TRUNCATED);
+      ambiguities.add(Ambiguities.TRUNCATED);
     }
     if (writesZero) {
-      resolveZeros(doubts);
+      resolveZeros(ambiguities);
     }
     HistoryBuilder builder = new HistoryBuilder();
     while (!transactions.isEmpty()) {
@@ -145,14 +145,14 @@ final class PlumeHistory {
     }
     return builder
         .withoutRealTimeOrder()
-        .build(truncated, null, processNames, doubts.strongest().orElse(null));
+        .build(truncated, null, processNames, ambiguities.strongest().orElse(null));
   }
 
   /**
    * Drops the transactions that spell out the initial state, and marks the keys that others set to
    * 0.
    */
-  private void resolveZeros(Doubts doubts) {
+  private void resolveZeros(Ambiguities ambiguities) {
     Set<Integer> started = new HashSet<>();
     transactions.removeIf(each ->
         each.committed()
@@ -161,8 +161,8 @@ final class PlumeHistory {
     for (Transaction each : transactions) {
       for (Operation operation : each.operations()) {
         if (each.committed() && operation.writesInitialValue()) {
-          operation.key().isReset = true;
-          doubts.add(
+          operation.key().isZeroWritten = true;
+          ambiguities.add(
               new Doubt(
                   "a transaction writes 0, which is also the initial value, so reads of 0 are ambiguous",
                   false));
@@ -179,7 +179,7 @@ final class PlumeHistory {
       Key key = operation.key();
       requests[i] = operation.writes() ? step(WRITE, key.name, operation.value()) : key.emptyRead;
       boolean hasResult =
-          !operation.writes() && (key.isReset || !operation.value().equals(INITIAL_VALUE));
+          !operation.writes() && (key.isZeroWritten || !operation.value().equals(INITIAL_VALUE));
       results[i] = hasResult ? step(READ, key.name, operation.value()) : requests[i];
     }
     Event invocation = Event.invoke(transaction.process(), "txn", null, Json.array(requests));

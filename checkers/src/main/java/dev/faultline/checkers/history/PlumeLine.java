@@ -19,40 +19,44 @@ final class PlumeLine {
 
   /** Parses {@code bytes[0..length)}, and returns whether they have that form. */
   boolean parse(byte[] bytes, int length) {
-    int at = skipSpace(bytes, 0, length);
-    if (at + 1 >= length || (bytes[at] != 'r' && bytes[at] != 'w') || bytes[at + 1] != '(') {
+    int position = skipSpace(bytes, 0, length);
+    if (position + 1 >= length
+        || (bytes[position] != 'r' && bytes[position] != 'w')
+        || bytes[position + 1] != '(') {
       return false;
     }
-    writes = bytes[at] == 'w';
-    at += 2;
+    writes = bytes[position] == 'w';
+    position += 2;
     for (int i = 0; i < numbers.length; i++) {
-      int start = skipSpace(bytes, at, length);
+      int start = skipSpace(bytes, position, length);
       int first = start < length && bytes[start] == '-' ? start + 1 : start;
       long magnitude = 0;
-      for (at = first; at < length && bytes[at] >= '0' && bytes[at] <= '9'; at++) {
-        magnitude = magnitude * 10 + (bytes[at] - '0');
+      for (position = first;
+          position < length && bytes[position] >= '0' && bytes[position] <= '9';
+          position++) {
+        magnitude = magnitude * 10 + (bytes[position] - '0');
       }
-      if (at == first || at - first > MAX_DIGITS) {
+      if (position == first || position - first > MAX_DIGITS) {
         return false;
       }
       numbers[i] =
-          at - first <= MAX_DIGITS_OF_LONG
+          position - first <= MAX_DIGITS_OF_LONG
               ? Json.of(first == start ? magnitude : -magnitude)
-              : Json.decimal(new String(bytes, start, at - start, UTF_8));
-      at = skipSpace(bytes, at, length);
-      if (at == length || bytes[at++] != (i == numbers.length - 1 ? ')' : ',')) {
+              : Json.decimal(new String(bytes, start, position - start, UTF_8));
+      position = skipSpace(bytes, position, length);
+      if (position == length || bytes[position++] != (i == numbers.length - 1 ? ')' : ',')) {
         return false;
       }
     }
-    return skipSpace(bytes, at, length) == length;
+    return skipSpace(bytes, position, length) == length;
   }
 
   private static int skipSpace(byte[] bytes, int from, int length) {
-    int at = from;
-    while (at < length && bytes[at] <= ' ' && Character.isWhitespace(bytes[at])) {
-      at++;
+    int position = from;
+    while (position < length && bytes[position] <= ' ' && Character.isWhitespace(bytes[position])) {
+      position++;
     }
-    return at;
+    return position;
   }
 
   boolean writes() {

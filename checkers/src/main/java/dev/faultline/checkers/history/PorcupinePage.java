@@ -32,7 +32,7 @@ final class PorcupinePage {
 
   private PorcupinePage() {}
 
-  static @Nullable InputStream in(Path file, String beginning, InputStream text)
+  static @Nullable InputStream translate(Path file, String beginning, InputStream text)
       throws IOException {
     if (!PAGE.matcher(beginning).lookingAt()) {
       return null;
@@ -48,17 +48,17 @@ final class PorcupinePage {
     List<DescribedOperation> described = new ArrayList<>();
     for (Json operation : operations) {
       String description = text(operation, "Description");
-      DescribedOperation understood = DescribedOperation.of(description);
-      if (understood == null) {
+      DescribedOperation parsed = DescribedOperation.of(description);
+      if (parsed == null) {
         throw new HistoryFormatException(
             file,
             "cannot parse the operation \"" + description + "\" in this Porcupine visualization",
             "make the model's DescribeOperation return text such as get('x') -> 'a', put('x', 'a') or"
                 + " cas(1, 2) -> ok, or write the operations themselves to a file as JSON");
       }
-      described.add(understood);
+      described.add(parsed);
     }
-    boolean ofTexts = described.stream().anyMatch(DescribedOperation::appends);
+    boolean stringValues = described.stream().anyMatch(DescribedOperation::appends);
     OperationTimeline timeline = new OperationTimeline();
     for (int i = 0; i < operations.size(); i++) {
       Json operation = operations.get(i);
@@ -70,7 +70,8 @@ final class PorcupinePage {
             "an operation returned at " + end + ", before its call at " + call,
             "take both times from one monotonic clock");
       }
-      timeline.add(member(operation, "ClientId"), call, end, described.get(i).outcome(ofTexts));
+      timeline.add(
+          member(operation, "ClientId"), call, end, described.get(i).toEvents(stringValues));
     }
     List<Event> events = new ArrayList<>();
     timeline.forEachEvent(events::add);
@@ -90,9 +91,9 @@ final class PorcupinePage {
           "pass the history that it was generated from, such as the history.edn next to it");
     }
     int end = page.indexOf('\n', data);
-    Json shown;
+    Json root;
     try {
-      shown = JsonReader.parse(page.substring(data + DATA.length(), end < 0 ? page.length() : end));
+      root = JsonReader.parse(page.substring(data + DATA.length(), end < 0 ? page.length() : end));
     } catch (SyntaxException e) {
       throw new HistoryFormatException(
           file,
@@ -101,7 +102,7 @@ final class PorcupinePage {
     }
     List<Json> operations = new ArrayList<>();
     // Versions of Porcupine without annotations store a bare array of partitions.
-    (shown instanceof Json.Array(List<Json> alone) ? alone : elements(shown, "Partitions"))
+    (root instanceof Json.Array(List<Json> partitions) ? partitions : elements(root, "Partitions"))
         .forEach(partition -> operations.addAll(elements(partition, "History")));
     return operations;
   }

@@ -19,16 +19,16 @@ final class ProcessNames {
   private final Map<String, Integer> numbers = new HashMap<>();
 
   /** Numbers from this limit on are handled like names, to bound the size of the bit set. */
-  private static final int MAX_PLAIN = 1 << 24;
+  private static final int MAX_NUMERIC = 1 << 24;
 
   /** The processes that the file identifies by number. */
-  private final BitSet plain = new BitSet();
+  private final BitSet numeric = new BitSet();
 
   private final Set<Integer> taken = new HashSet<>();
   private int next;
 
   /** Reserves {@code number} for a process that the file identifies by that number. */
-  void take(int number) {
+  void reserve(int number) {
     taken.add(number);
   }
 
@@ -43,7 +43,7 @@ final class ProcessNames {
     return names;
   }
 
-  boolean knows(String name) {
+  boolean contains(String name) {
     return numbers.containsKey(name);
   }
 
@@ -52,20 +52,20 @@ final class ProcessNames {
    * named process has already taken it.
    */
   int number(int number) {
-    if (number < MAX_PLAIN && plain.get(number)) {
+    if (number < MAX_NUMERIC && numeric.get(number)) {
       return number;
     }
-    if (number >= MAX_PLAIN || !taken.add(number)) {
+    if (number >= MAX_NUMERIC || !taken.add(number)) {
       return number(Integer.toString(number));
     }
-    plain.set(number);
+    numeric.set(number);
     return number;
   }
 
   int number(String name) {
-    Integer known = numbers.get(name);
-    if (known != null) {
-      return known;
+    Integer existing = numbers.get(name);
+    if (existing != null) {
+      return existing;
     }
     Matcher digits = DIGITS.matcher(name);
     int number = digits.matches() ? Integer.parseInt(digits.group(1)) : next;
@@ -77,7 +77,7 @@ final class ProcessNames {
   }
 
   /** Returns a new number for a process that has no name. */
-  int unnamed() {
+  int allocateUnnamed() {
     while (!taken.add(next)) {
       next++;
     }

@@ -14,7 +14,7 @@ public final class ReadDeadline {
 
   /** Work that reads a history. */
   @FunctionalInterface
-  public interface Reading<T> {
+  public interface ReadTask<T> {
     T run() throws IOException;
   }
 
@@ -30,14 +30,14 @@ public final class ReadDeadline {
   private ReadDeadline() {}
 
   /**
-   * Returns the result of {@code reading}. Calls must not be nested.
+   * Returns the result of {@code task}. Calls must not be nested.
    *
    * @throws ExpiredException if it still reads a history after {@code limit}
    */
-  public static <T> T within(Duration limit, Reading<T> reading) throws IOException {
+  public static <T> T within(Duration limit, ReadTask<T> task) throws IOException {
     DEADLINE_NANOS.set(System.nanoTime() + limit.toNanos());
     try {
-      return reading.run();
+      return task.run();
     } finally {
       DEADLINE_NANOS.remove();
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class StructuredValues {
 
   /** Names of a flag that is true if a read found its key. */
-  private static final List<String> PRESENT = List.of("exists", "exist", "found", "present");
+  private static final List<String> PRESENCE_FLAGS = List.of("exists", "exist", "found", "present");
 
   private StructuredValues() {}
 
@@ -39,8 +39,8 @@ public final class StructuredValues {
       return value;
     }
     Json key = members.get("key");
-    Json old = member(members, Member.OLD);
-    Json next = member(members, Member.NEW);
+    Json old = member(members, EventMember.OLD);
+    Json next = member(members, EventMember.NEW);
     next = next == null ? members.get("value") : next;
     if (old == null || next == null || members.size() != (key == null ? 2 : 3)) {
       return value;
@@ -58,10 +58,10 @@ public final class StructuredValues {
       return result;
     }
     String flag = presenceFlag(members);
-    Json value = member(members, Member.VALUE);
+    Json value = member(members, EventMember.VALUE);
     long annotations =
         members.keySet().stream()
-            .filter(name -> Member.remarks(name) || Member.describes(name))
+            .filter(name -> EventMember.isAnnotation(name) || EventMember.isDescriptive(name))
             .count();
     if (flag == null || members.size() != annotations + (value == null ? 1 : 2)) {
       return result;
@@ -76,14 +76,14 @@ public final class StructuredValues {
   static @Nullable String presenceFlag(Map<String, Json> members) {
     for (Map.Entry<String, Json> member : members.entrySet()) {
       if (member.getValue() instanceof Json.Bool
-          && PRESENT.stream().anyMatch(member.getKey()::equalsIgnoreCase)) {
+          && PRESENCE_FLAGS.stream().anyMatch(member.getKey()::equalsIgnoreCase)) {
         return member.getKey();
       }
     }
     return null;
   }
 
-  private static @Nullable Json member(Map<String, Json> members, Member meaning) {
+  private static @Nullable Json member(Map<String, Json> members, EventMember meaning) {
     return members.entrySet().stream()
         .filter(member -> meaning.rank(member.getKey()) >= 0)
         .map(Map.Entry::getValue)

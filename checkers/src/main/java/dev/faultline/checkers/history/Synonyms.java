@@ -22,7 +22,7 @@ public final class Synonyms {
   private static final String ADD = "add";
   private static final String ACQUIRE = "acquire";
 
-  private static final Map<String, String> USUAL =
+  private static final Map<String, String> CANONICAL_BY_SYNONYM =
       Map.ofEntries(
           entry("get", "read"),
           entry("del", "delete"),
@@ -50,7 +50,7 @@ public final class Synonyms {
           entry("consume", "dequeue"));
 
   /** Canonical function names, which are also recognized in upper case. */
-  private static final Set<String> PLAIN =
+  private static final Set<String> CANONICAL_NAMES =
       Set.of(
           ("read write cas delete remove contains enqueue dequeue drain acquire"
                   + " release push pop append transfer generate txn add")
@@ -66,17 +66,17 @@ public final class Synonyms {
    * Returns the canonical name of the function {@code f}, or {@code f} itself if it is not a known
    * synonym.
    */
-  public static String usual(String f) {
-    String usual = USUAL.get(f);
-    if (usual != null || PLAIN.contains(f)) {
-      return usual == null ? f : usual;
+  public static String canonical(String f) {
+    String canonical = CANONICAL_BY_SYNONYM.get(f);
+    if (canonical != null || CANONICAL_NAMES.contains(f)) {
+      return canonical == null ? f : canonical;
     }
     String lower = f.toLowerCase(Locale.ROOT);
-    Matcher last = lower.contains("final") ? FINAL.matcher(lower) : null;
-    if (last != null && last.matches()) {
-      return usual(last.group(1) == null ? last.group(2) : last.group(1));
+    Matcher finalRead = lower.contains("final") ? FINAL.matcher(lower) : null;
+    if (finalRead != null && finalRead.matches()) {
+      return canonical(finalRead.group(1) == null ? finalRead.group(2) : finalRead.group(1));
     }
-    return PLAIN.contains(lower) ? lower : USUAL.getOrDefault(lower, f);
+    return CANONICAL_NAMES.contains(lower) ? lower : CANONICAL_BY_SYNONYM.getOrDefault(lower, f);
   }
 
   /** Returns whether {@code f} names a read at the end of a test, such as {@code final-read}. */
@@ -86,8 +86,8 @@ public final class Synonyms {
 
   /** Returns all recognized names, for "did you mean" suggestions. */
   public static Set<String> names() {
-    Set<String> names = new TreeSet<>(PLAIN);
-    names.addAll(USUAL.keySet());
+    Set<String> names = new TreeSet<>(CANONICAL_NAMES);
+    names.addAll(CANONICAL_BY_SYNONYM.keySet());
     return names;
   }
 
@@ -96,7 +96,7 @@ public final class Synonyms {
    * default to 1, and decrements are negated.
    */
   public static Json argument(String f, Json value) {
-    if (!usual(f).equals(ADD) || f.equalsIgnoreCase(ADD)) {
+    if (!canonical(f).equals(ADD) || f.equalsIgnoreCase(ADD)) {
       return value;
     }
     Json amount = value instanceof Json.Null ? Json.of(1) : value;

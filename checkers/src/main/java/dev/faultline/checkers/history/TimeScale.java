@@ -23,24 +23,24 @@ import java.util.regex.Pattern;
  * nanoseconds, they would put thousands of operations within a few microseconds.
  *
  * @param origin the raw timestamp that corresponds to the start of the run
- * @param nanos the number of nanoseconds per unit
+ * @param toNanos the number of nanoseconds per unit
  */
-record TimeScale(long origin, long nanos) {
+record TimeScale(long origin, long toNanos) {
 
   static final TimeScale NANOS = new TimeScale(0, 1);
 
   /**
    * The lower bound of plausible Unix times, in seconds. The range covers the years 2001 to 2103.
    */
-  private static final long EARLIEST = 1_000_000_000L;
+  private static final long MIN_UNIX_SECONDS = 1_000_000_000L;
 
-  private static final long LATEST = 4_200_000_000L;
+  private static final long MAX_UNIX_SECONDS = 4_200_000_000L;
 
   private static final long SECOND_NANOS = 1_000_000_000L;
   private static final long MILLI_NANOS = 1_000_000L;
   private static final long MICRO_NANOS = 1_000L;
 
-  private static final BigDecimal LATEST_SECOND = BigDecimal.valueOf(LATEST);
+  private static final BigDecimal MAX_UNIX_SECONDS_DECIMAL = BigDecimal.valueOf(MAX_UNIX_SECONDS);
 
   private static final Pattern NUMBER = Pattern.compile("(0|[1-9]\\d{0,18})(\\.\\d+)?");
   private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:");
@@ -59,24 +59,26 @@ record TimeScale(long origin, long nanos) {
    * The maximum average interval between events for timestamps to be read as Unix seconds or
    * milliseconds.
    */
-  private static final long LONGEST_GAP_SECONDS = 10;
+  private static final long MAX_MEAN_GAP_SECONDS = 10;
 
   static TimeScale of(long first, long last, long events) {
-    for (long nanos = SECOND_NANOS; nanos >= 1; nanos /= MICRO_NANOS) {
-      long inSecond = SECOND_NANOS / nanos;
-      boolean isDate = first / inSecond >= EARLIEST && first / inSecond < LATEST;
-      boolean isLarge = nanos < MILLI_NANOS;
+    for (long nanosPerUnit = SECOND_NANOS; nanosPerUnit >= 1; nanosPerUnit /= MICRO_NANOS) {
+      long unitsPerSecond = SECOND_NANOS / nanosPerUnit;
+      boolean isDate =
+          first / unitsPerSecond >= MIN_UNIX_SECONDS && first / unitsPerSecond < MAX_UNIX_SECONDS;
+      boolean isSubMillisecond = nanosPerUnit < MILLI_NANOS;
       if (isDate
-          && (isLarge
-              || (events > 1 && (last - first) / (events - 1) < LONGEST_GAP_SECONDS * inSecond))) {
-        return new TimeScale(first, nanos);
+          && (isSubMillisecond
+              || (events > 1
+                  && (last - first) / (events - 1) < MAX_MEAN_GAP_SECONDS * unitsPerSecond))) {
+        return new TimeScale(first, nanosPerUnit);
       }
     }
     return NANOS;
   }
 
-  long nanos(long time) {
-    return (time - origin) * nanos;
+  long toNanos(long time) {
+    return (time - origin) * toNanos;
   }
 
   /**
@@ -84,26 +86,26 @@ record TimeScale(long origin, long nanos) {
    * unit. Dates are converted to nanoseconds since 1970. Fractional numbers are taken as seconds,
    * or as milliseconds since 1970, and are converted to nanoseconds.
    *
-   * @param fractions whether other timestamps have fractions, so that integers are converted in the
-   *     same way
+   * @param hasFractionalTimes whether other timestamps have fractions, so that integers are
+   *     converted in the same way
    */
-  static OptionalLong nanos(Json time, boolean fractions) {
+  static OptionalLong toNanos(Json time, boolean hasFractionalTimes) {
     if (time instanceof Json.Int(long number)) {
-      return OptionalLong.of(fractions ? ofSeconds(BigDecimal.valueOf(number)) : number);
+      return OptionalLong.of(hasFractionalTimes ? ofSeconds(BigDecimal.valueOf(number)) : number);
     }
     return switch (time) {
       case Json.Real(double number) -> OptionalLong.of(ofSeconds(BigDecimal.valueOf(number)));
       case Json.Decimal(BigDecimal number) -> OptionalLong.of(ofSeconds(number));
       // Protocol Buffers and others write large numbers as strings, for the sake of JavaScript.
       case Json.Text(String text) when NUMBER.matcher(text).matches() ->
-          nanos(JsonReader.parse(text), fractions);
+          toNanos(JsonReader.parse(text), hasFractionalTimes);
       case Json.Text(String text) when DATE.matcher(text).lookingAt() -> ofDate(text);
       default -> OptionalLong.empty();
     };
   }
 
   private static long ofSeconds(BigDecimal number) {
-    long unit = number.compareTo(LATEST_SECOND) < 0 ? SECOND_NANOS : MILLI_NANOS;
+    long unit = number.compareTo(MAX_UNIX_SECONDS_DECIMAL) < 0 ? SECOND_NANOS : MILLI_NANOS;
     return number.multiply(BigDecimal.valueOf(unit)).longValue();
   }
 

@@ -26,6 +26,5 @@ interface Translator {
    * @throws HistoryFormatException if the format is recognized but the content is not a valid
    *     history
    */
-  @Nullable InputStream translated(Path file, String beginning, InputStream text)
-      throws IOException;
+  @Nullable InputStream translate(Path file, String beginning, InputStream text) throws IOException;
 }

@@ -25,7 +25,7 @@
  * suggested fix, because a checker must never work on a misread history.
  *
  * <p><b>Other formats.</b> {@link dev.faultline.checkers.history.HistoryImport} reads the output of
- * Jepsen, Knossos, Porcupine and etcd's robustness tests. For every format, {@code EventMaker}
+ * Jepsen, Knossos, Porcupine and etcd's robustness tests. For every format, {@code EventFactory}
  * builds each event from its members, using the names listed in {@link
  * dev.faultline.checkers.history.Member}. Unrecognized data that may be significant is reported as
  * an ambiguity, a {@link dev.faultline.checkers.history.Doubt}, so that no verdict depends on
@@ -54,7 +54,7 @@
  * }
  * }</pre>
  *
- * <p>Tested by {@code HistoryReaderTest}, {@code HistoryImportTest}, {@code EventMembersTest} and
+ * <p>Tested by {@code HistoryReaderTest}, {@code HistoryImportTest}, {@code MemberResolverTest} and
  * {@code EventOrderResolverTest}.
  */
 @NullMarked

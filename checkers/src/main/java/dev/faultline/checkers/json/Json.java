@@ -112,9 +112,9 @@ public sealed interface Json {
      * the end.
      */
     public Obj with(String name, Json value) {
-      Map<String, Json> more = new java.util.LinkedHashMap<>(members);
-      more.put(name, value);
-      return new Obj(more);
+      Map<String, Json> copy = new java.util.LinkedHashMap<>(members);
+      copy.put(name, value);
+      return new Obj(copy);
     }
   }
 

@@ -23,7 +23,7 @@ public final class JsonReader extends JsonScanner {
   public static final int MAX_DEPTH = 256;
 
   /** A position in the text. The line and the column both start at 1. */
-  public record Place(int line, int column) {}
+  public record TextPosition(int line, int column) {}
 
   /** Creates a reader. Call {@link #reset} to supply its input before using it. */
   public JsonReader() {}
@@ -71,12 +71,12 @@ public final class JsonReader extends JsonScanner {
    * an array and {@code element} is not negative, returns the position of that element. If the
    * member is absent, returns the position of the object.
    */
-  public Place placeOf(String member, int element) {
+  public TextPosition positionOf(String member, int element) {
     restart();
     skipSpace();
     int start = position;
     if (!skipTo(member)) {
-      return placeAt(start);
+      return positionAt(start);
     }
     for (int i = peek() == '[' ? 0 : element + 1; i <= element; i++) {
       position++; // Skip the bracket or comma.
@@ -86,7 +86,7 @@ public final class JsonReader extends JsonScanner {
         skipSpace();
       }
     }
-    return placeAt(position);
+    return positionAt(position);
   }
 
   private Json value(int depth) {
@@ -141,10 +141,10 @@ public final class JsonReader extends JsonScanner {
       if (large == null
           ? SmallMap.indexOf(name, names, size) >= 0
           : large.put(name, value) != null) {
-        Place place = placeAt(start);
+        TextPosition location = positionAt(start);
         throw new SyntaxException(
-            place.line(),
-            place.column(),
+            location.line(),
+            location.column(),
             "member \"" + name + "\" appears twice",
             "remove one of them");
       }

@@ -3,7 +3,7 @@ package dev.faultline.checkers.json;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.faultline.checkers.json.JsonReader.Place;
+import dev.faultline.checkers.json.JsonReader.TextPosition;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.AbstractList;
@@ -24,7 +24,7 @@ abstract class JsonScanner {
   static final int END = -1;
 
   private static final int CACHE_SLOTS = 1024;
-  private static final int LONGEST_CACHED = 24;
+  private static final int MAX_CACHED_LENGTH = 24;
 
   /** Any integer with this many digits fits in a {@code long}. */
   private static final int SAFE_DIGITS = 18;
@@ -55,11 +55,11 @@ abstract class JsonScanner {
 
   final void skipSpace() {
     if (position < to && bytes[position] <= ' ') {
-      skipSomeSpace();
+      skipSpaceSlowPath();
     }
   }
 
-  private void skipSomeSpace() {
+  private void skipSpaceSlowPath() {
     int c = peek();
     while (c == ' ' || c == '\n' || c == '\t' || c == '\r') {
       position++;
@@ -74,10 +74,10 @@ abstract class JsonScanner {
     position++;
   }
 
-  final Json literal(String word, Json value) {
+  final Json literal(String keyword, Json value) {
     int start = position;
-    for (int i = 0; i < word.length(); i++, position++) {
-      if (peek() != word.charAt(i)) {
+    for (int i = 0; i < keyword.length(); i++, position++) {
+      if (peek() != keyword.charAt(i)) {
         position = start;
         throw unexpected("a value");
       }
@@ -97,7 +97,7 @@ abstract class JsonScanner {
       }
       if (b < 0x20 || b == '\\') { // Non-ASCII bytes are negative, so they also match.
         position = i;
-        return unusualString(start);
+        return stringSlowPath(start);
       }
       hash = 31 * hash + b;
     }
@@ -105,12 +105,12 @@ abstract class JsonScanner {
   }
 
   private String cached(int start, int length, int hash) {
-    if (length > LONGEST_CACHED) {
+    if (length > MAX_CACHED_LENGTH) {
       return new String(bytes, start, length, ISO_8859_1);
     }
     int slot = (hash ^ (hash >>> 10) ^ (hash >>> 20)) & (CACHE_SLOTS - 1);
     String text = cache[slot];
-    if (text == null || !isAt(start, length, cachedBytes[slot])) {
+    if (text == null || !regionMatches(start, length, cachedBytes[slot])) {
       text = new String(bytes, start, length, ISO_8859_1);
       cache[slot] = text;
       cachedBytes[slot] = Arrays.copyOfRange(bytes, start, start + length);
@@ -118,7 +118,7 @@ abstract class JsonScanner {
     return text;
   }
 
-  private boolean isAt(int start, int length, byte[] text) {
+  private boolean regionMatches(int start, int length, byte[] text) {
     int i = text.length == length ? 0 : length + 1;
     while (i < length && text[i] == bytes[start + i]) {
       i++;
@@ -126,9 +126,9 @@ abstract class JsonScanner {
     return i == length;
   }
 
-  private String unusualString(int start) {
+  private String stringSlowPath(int start) {
     StringBuilder text = new StringBuilder();
-    int plain = start;
+    int runStart = start;
     for (int c = peek(); c != '"'; c = peek()) {
       if (c == END) {
         throw error(to, "expected '\"', found the end");
@@ -137,19 +137,19 @@ abstract class JsonScanner {
         throw error(position, String.format("control character U+%04X must be escaped", c));
       }
       if (c == '\\') {
-        text.append(utf8(plain));
-        text.append(escaped());
-        plain = position;
+        text.append(utf8(runStart));
+        text.append(readEscape());
+        runStart = position;
       } else {
         position++;
       }
     }
-    text.append(utf8(plain));
+    text.append(utf8(runStart));
     position++;
     return text.toString();
   }
 
-  private char escaped() {
+  private char readEscape() {
     int start = position++;
     int c = peek();
     position++;
@@ -194,8 +194,8 @@ abstract class JsonScanner {
     if (position - first > 1 && bytes[first] == '0') {
       throw error(first, "a number must not begin with a zero");
     }
-    boolean isWhole = peek() != '.' && !isExponent();
-    if (isWhole && position - first <= SAFE_DIGITS) {
+    boolean isInteger = peek() != '.' && !isExponent();
+    if (isInteger && position - first <= SAFE_DIGITS) {
       return new Json.Int(first == start ? magnitude : -magnitude);
     }
     if (peek() == '.') {
@@ -282,15 +282,15 @@ abstract class JsonScanner {
     return error(position, "expected " + expected + ", found " + found);
   }
 
-  final SyntaxException error(int at, String problem) {
-    Place place = placeAt(at);
-    return new SyntaxException(place.line(), place.column(), problem, null);
+  final SyntaxException error(int offset, String problem) {
+    TextPosition location = positionAt(offset);
+    return new SyntaxException(location.line(), location.column(), problem, null);
   }
 
-  final Place placeAt(int at) {
+  final TextPosition positionAt(int offset) {
     int line = 1;
     int column = 1;
-    for (int i = from; i < at; i++) {
+    for (int i = from; i < offset; i++) {
       if (bytes[i] == '\n') {
         line++;
         column = 1;
@@ -298,7 +298,7 @@ abstract class JsonScanner {
         column++;
       }
     }
-    return new Place(line, column);
+    return new TextPosition(line, column);
   }
 
   /**

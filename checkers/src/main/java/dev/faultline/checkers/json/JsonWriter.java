@@ -8,7 +8,7 @@ import java.util.Map;
 /** Writes {@link Json} in compact form, without whitespace or unnecessary escapes. */
 public final class JsonWriter {
 
-  private static final int LONGEST_INTEGER = 100;
+  private static final int MAX_PLAIN_DIGITS = 100;
 
   private JsonWriter() {}
 
@@ -29,7 +29,7 @@ public final class JsonWriter {
       case Json.Bool(boolean bool) -> out.append(bool);
       case Json.Int(long number) -> out.append(number);
       case Json.Real(double number) -> appendReal(out, number);
-      case Json.Decimal(BigDecimal number) -> out.append(digits(number));
+      case Json.Decimal(BigDecimal number) -> out.append(formatDecimal(number));
       case Json.Text(String text) -> appendString(out, text);
       case Json.Array(List<Json> values) -> appendArray(out, values);
       case Json.Obj(Map<String, Json> members) -> appendObject(out, members);
@@ -76,8 +76,8 @@ public final class JsonWriter {
   }
 
   /** Formats a number. Integers are written without an exponent unless they are very long. */
-  private static String digits(BigDecimal number) {
-    boolean plain = number.scale() < 0 && number.precision() - number.scale() <= LONGEST_INTEGER;
+  private static String formatDecimal(BigDecimal number) {
+    boolean plain = number.scale() < 0 && number.precision() - number.scale() <= MAX_PLAIN_DIGITS;
     return plain ? number.toPlainString() : number.toString();
   }
 

@@ -47,8 +47,8 @@ public final class SyntaxException extends RuntimeException {
     return remedy != null;
   }
 
-  /** Returns the suggested fix, or {@code usual} if there is none. */
-  public String remedyOr(String usual) {
-    return remedy == null ? usual : remedy;
+  /** Returns the suggested fix, or {@code fallback} if there is none. */
+  public String remedyOr(String fallback) {
+    return remedy == null ? fallback : remedy;
   }
 }

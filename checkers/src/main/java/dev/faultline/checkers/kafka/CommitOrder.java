@@ -17,59 +17,59 @@ import java.util.List;
  * operation that began after the reader completed. Both are reported as {@code G1c}; the second is
  * its real-time variant.
  */
-record CommitOrder(History history, Partitions partitions, Complaints complaints) {
+record CommitOrder(History history, Partitions partitions, LogViolations violations) {
 
   void check(List<LogOperation> operations) {
     int[] invocations = new int[history.size()];
     int[] completions = new int[history.size()];
     Arrays.fill(invocations, -1);
     Arrays.fill(completions, Integer.MAX_VALUE);
-    DependencyGraph.Builder given = new DependencyGraph.Builder(history.size());
+    DependencyGraph.Builder builder = new DependencyGraph.Builder(history.size());
     for (LogOperation each : operations) {
-      if (LogOperation.moves(each.f())) {
+      if (LogOperation.isMessageFunction(each.f())) {
         invocations[each.invocation()] = each.invocation();
         if (each.isOk()) {
           completions[each.invocation()] = each.completion();
-          addSenders(each, given);
+          addSenders(each, builder);
         }
       }
     }
-    given.addRealTime(invocations, completions);
-    DependencyGraph graph = given.build();
+    builder.addRealTime(invocations, completions);
+    DependencyGraph graph = builder.build();
     CycleSearch search = new CycleSearch(graph, Dependency.REALTIME, Deadline.never());
     for (int[] component : graph.components(Deadline.never())) {
-      search.search(component).forEach(this::complain);
+      search.search(component).forEach(this::reportCycle);
     }
   }
 
-  private void addSenders(LogOperation reader, DependencyGraph.Builder given) {
+  private void addSenders(LogOperation reader, DependencyGraph.Builder builder) {
     for (LogOperation.Polled each : reader.polled()) {
       Message message = partitions.log(each.key()).messages.get(each.value());
-      if (message != null && message.sentBy >= 0 && !message.repeated) {
-        given.add(message.sentBy, reader.invocation(), Dependency.WR);
+      if (message != null && message.sendEvent >= 0 && !message.sentRepeatedly) {
+        builder.add(message.sendEvent, reader.invocation(), Dependency.WR);
       }
     }
   }
 
-  private void complain(Cycle cycle) {
+  private void reportCycle(Cycle cycle) {
     if (cycle.length() == 2 && cycle.anomaly() != Anomaly.G1C) {
       return; // Already reported as a read of an unsent message.
     }
     List<String> steps = new ArrayList<>();
     int[] operations = new int[cycle.length()];
-    for (int place = 0; place < operations.length; place++) {
-      operations[place] = cycle.node(place);
+    for (int i = 0; i < operations.length; i++) {
+      operations[i] = cycle.node(i);
       steps.add(
           "#%d %s #%d"
               .formatted(
-                  history.place(cycle.node(place + 1)),
-                  cycle.kind(place) == Dependency.WR ? "polled a message from" : "began after",
-                  history.place(cycle.node(place))));
+                  history.place(cycle.node(i + 1)),
+                  cycle.kind(i) == Dependency.WR ? "polled a message from" : "began after",
+                  history.place(cycle.node(i))));
     }
-    complaints.add(
+    violations.add(
         LogAnomaly.CYCLE,
         null,
-        Complaints.NOWHERE,
+        LogViolations.NO_OFFSET,
         () -> "transactions depend on each other in a cycle: " + String.join(", ", steps),
         operations);
   }

@@ -32,36 +32,37 @@ final class Consumers {
 
   private final History history;
   private final Partitions partitions;
-  private final Complaints complaints;
+  private final LogViolations violations;
   private final Map<Integer, Session> sessions = new HashMap<>();
 
   /**
    * Maps the invocation of each indeterminate poll to the latest completion of any such poll
    * invoked up to then.
    */
-  private final NavigableMap<Integer, Integer> unanswered = new TreeMap<>();
+  private final NavigableMap<Integer, Integer> indeterminatePolls = new TreeMap<>();
 
   /** The number of permitted jumps, backwards or forwards, by subscribed consumers. */
   long jumps;
 
-  Consumers(History history, Partitions partitions, Complaints complaints) {
+  Consumers(History history, Partitions partitions, LogViolations violations) {
     this.history = history;
     this.partitions = partitions;
-    this.complaints = complaints;
+    this.violations = violations;
   }
 
-  void follow(List<LogOperation> operations) {
+  void track(List<LogOperation> operations) {
     operations.stream()
         .filter(each -> each.isPolling() && !each.isOk() && !each.isAborted())
         .sorted(Comparator.comparingInt(LogOperation::invocation))
         .forEach(each -> {
-          int before = unanswered.isEmpty() ? -1 : unanswered.lastEntry().getValue();
-          unanswered.put(each.invocation(), Math.max(before, each.completion()));
+          int before =
+              indeterminatePolls.isEmpty() ? -1 : indeterminatePolls.lastEntry().getValue();
+          indeterminatePolls.put(each.invocation(), Math.max(before, each.completion()));
         });
-    operations.forEach(this::follow);
+    operations.forEach(this::track);
   }
 
-  private void follow(LogOperation operation) {
+  private void track(LogOperation operation) {
     String f = operation.f();
     Session session = sessions.computeIfAbsent(operation.process(), unused -> new Session());
     if (f.equals(LogOperation.ASSIGN) || f.equals(LogOperation.SUBSCRIBE)) {
@@ -72,15 +73,15 @@ final class Consumers {
           operation.isAborted() ? new HashMap<>(session.positions) : session.positions;
       Map<String, Integer> lastPoll = new HashMap<>();
       for (LogOperation.Polled each : operation.polled()) {
-        if (each.offset() == LogOperation.UNKNOWN) {
+        if (each.offset() == LogOperation.UNKNOWN_OFFSET) {
           continue;
         }
         Integer before = lastPoll.put(each.key(), each.poll());
         Position next = new Position(each.offset(), operation.completion());
         Position last = positions.put(each.key(), next);
         if (last != null) {
-          boolean firm = session.assigned || (before != null && before == each.poll());
-          step(partitions.log(each.key()), last, next, firm);
+          boolean mustBeContiguous = session.assigned || (before != null && before == each.poll());
+          checkMove(partitions.log(each.key()), last, next, mustBeContiguous);
         }
       }
       if (!operation.isOk() && !operation.isAborted()) {
@@ -92,12 +93,12 @@ final class Consumers {
   /**
    * Checks a consumer's move from one polled offset to the next.
    *
-   * @param firm whether the consumer must continue exactly where it left off
+   * @param mustBeContiguous whether the consumer must continue exactly where it left off
    */
-  private void step(Log log, Position last, Position next, boolean firm) {
+  private void checkMove(Log log, Position last, Position next, boolean mustBeContiguous) {
     if (next.offset() <= last.offset()) {
-      if (firm) {
-        add(LogAnomaly.NONMONOTONIC_POLL, log, last, next, () -> moved(last, next), -1);
+      if (mustBeContiguous) {
+        report(LogAnomaly.NONMONOTONIC_POLL, log, last, next, () -> describeMove(last, next), -1);
       } else {
         jumps++;
       }
@@ -107,14 +108,14 @@ final class Consumers {
       return;
     }
     long[] offsets = log.offsets();
-    boolean passedOver = false;
-    for (int i = log.after(last.offset()); offsets[i] < next.offset(); i++) {
+    boolean skippedMessages = false;
+    for (int i = log.indexAfter(last.offset()); offsets[i] < next.offset(); i++) {
       Message message = log.at(offsets[i]);
-      if (message == null || message.polledBy >= 0 || !message.acknowledged) {
-        passedOver = true;
-      } else if (!message.lost && (firm || !canBeElsewhere(last, next))) {
+      if (message == null || message.pollEvent >= 0 || !message.acknowledged) {
+        skippedMessages = true;
+      } else if (!message.lost && (mustBeContiguous || !mayBeConsumedElsewhere(last, next))) {
         message.lost = true;
-        add(
+        report(
             LogAnomaly.LOST_WRITE,
             log,
             last,
@@ -122,42 +123,42 @@ final class Consumers {
             () ->
                 "message %s was assigned offset %d according to %s, but %s, and %s ever polled it"
                     .formatted(
-                        Complaints.text(message.value),
+                        LogViolations.text(message.value),
                         message.offset,
-                        complaints.who(message.reportedBy),
-                        moved(last, next),
-                        message.polledInVain ? "only an aborted transaction" : "no consumer"),
-            message.sentBy);
+                        violations.clientAndTime(message.offsetEvent),
+                        describeMove(last, next),
+                        message.polledByAborted ? "only an aborted transaction" : "no consumer"),
+            message.sendEvent);
       }
     }
-    if (passedOver && firm) {
-      long skipped = offsets[log.after(last.offset())];
-      add(
+    if (skippedMessages && mustBeContiguous) {
+      long skipped = offsets[log.indexAfter(last.offset())];
+      report(
           LogAnomaly.POLL_SKIP,
           log,
           last,
           next,
-          () -> moved(last, next) + ", although there is a message at offset " + skipped,
+          () -> describeMove(last, next) + ", although there is a message at offset " + skipped,
           -1);
-    } else if (passedOver) {
+    } else if (skippedMessages) {
       jumps++;
     }
   }
 
   /** Returns whether an indeterminate poll may have consumed messages between these two polls. */
-  private boolean canBeElsewhere(Position last, Position next) {
-    Map.Entry<Integer, Integer> before = unanswered.lowerEntry(next.event());
+  private boolean mayBeConsumedElsewhere(Position last, Position next) {
+    Map.Entry<Integer, Integer> before = indeterminatePolls.lowerEntry(next.event());
     return before != null && before.getValue() > history.counterpart(last.event());
   }
 
-  private String moved(Position last, Position next) {
+  private String describeMove(Position last, Position next) {
     return "%s polled offset %d after offset %d"
-        .formatted(complaints.who(next.event()), next.offset(), last.offset());
+        .formatted(violations.clientAndTime(next.event()), next.offset(), last.offset());
   }
 
-  private void add(
+  private void report(
       LogAnomaly kind, Log log, Position last, Position next, Supplier<String> claim, int sent) {
     long offset = Math.min(last.offset(), next.offset());
-    complaints.add(kind, log, offset, claim, sent, last.event(), next.event());
+    violations.add(kind, log, offset, claim, sent, last.event(), next.event());
   }
 }

@@ -1,10 +1,10 @@
 package dev.faultline.checkers.kafka;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Counted;
-import dev.faultline.checkers.Judgement;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.EventType;
@@ -38,7 +38,7 @@ public record KafkaChecker(List<String> settings) implements Checker {
    * Returns a checker for the comma-separated settings, or empty if one is unknown or they
    * conflict.
    */
-  public static Optional<KafkaChecker> with(String settings) {
+  public static Optional<KafkaChecker> withSettings(String settings) {
     List<String> all = settings.isEmpty() ? List.of() : List.of(settings.split(",", -1));
     return List.of(IDEMPOTENT, READ_UNCOMMITTED, EARLIEST, LATEST).containsAll(all)
             && !all.containsAll(List.of(EARLIEST, LATEST))
@@ -46,7 +46,7 @@ public record KafkaChecker(List<String> settings) implements Checker {
         : Optional.empty();
   }
 
-  public static KafkaChecker usual() {
+  public static KafkaChecker withDefaults() {
     return new KafkaChecker(List.of());
   }
 
@@ -59,8 +59,8 @@ public record KafkaChecker(List<String> settings) implements Checker {
   }
 
   /** Returns whether this checker supports all of {@code functions}. */
-  public static boolean knows(Set<String> functions) {
-    return functions.stream().allMatch(LogOperation::isKnown);
+  public static boolean supports(Set<String> functions) {
+    return functions.stream().allMatch(LogOperation::isSupported);
   }
 
   @Override
@@ -77,66 +77,70 @@ public record KafkaChecker(List<String> settings) implements Checker {
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     History history = recording.history();
-    Complaints complaints = new Complaints(history);
+    LogViolations violations = new LogViolations(history);
     boolean committedOnly = !settings.contains(READ_UNCOMMITTED);
-    Partitions partitions = new Partitions(history, complaints, committedOnly);
+    Partitions partitions = new Partitions(history, violations, committedOnly);
     List<LogOperation> operations = LogOperation.of(history);
-    operations.forEach(partitions::sends);
-    operations.forEach(partitions::polls);
+    operations.forEach(partitions::recordSends);
+    operations.forEach(partitions::recordPolls);
     if (committedOnly) {
       operations.stream()
           .filter(each -> each.outcome() == EventType.INFO)
-          .forEach(partitions::isCommittedIfSeen);
+          .forEach(partitions::markCommittedIfPolled);
     }
-    partitions.findReplaced();
-    Consumers consumers = new Consumers(history, partitions, complaints);
-    consumers.follow(operations);
-    String undecided =
+    partitions.reportOverwritten();
+    Consumers consumers = new Consumers(history, partitions, violations);
+    consumers.track(operations);
+    String logStartProblem =
         settings.contains(LATEST)
             ? null
-            : new Beginnings(partitions, complaints, operations).check(settings.contains(EARLIEST));
+            : new LogStartCheck(partitions, violations, operations)
+                .check(settings.contains(EARLIEST));
     if (committedOnly) {
-      new CommitOrder(history, partitions, complaints).check(operations);
+      new CommitOrder(history, partitions, violations).check(operations);
     }
     List<Message> messages =
         partitions.logs.values().stream().flatMap(log -> log.messages.values().stream()).toList();
-    long polled = count(messages, message -> message.polledBy >= 0);
+    long polled = count(messages, message -> message.pollEvent >= 0);
     long duplicates = count(messages, message -> message.duplicated);
     if (settings.contains(IDEMPOTENT)) {
-      partitions.logs.values().forEach(log -> duplicates(log, complaints));
+      partitions.logs.values().forEach(log -> reportDuplicates(log, violations));
     }
     long unseen =
         count(
             messages,
-            message -> message.acknowledged && message.polledBy < 0 && !message.polledInVain);
+            message -> message.acknowledged && message.pollEvent < 0 && !message.polledByAborted);
     List<String> remarks = new ArrayList<>();
     if (unseen > 0) {
-      remarks.add(Counted.of(unseen, "was", "were") + " never polled");
+      remarks.add(Plurals.of(unseen, "was", "were") + " never polled");
     }
     if (duplicates > 0) {
       remarks.add(
-          Counted.of(duplicates, "is", "are")
+          Plurals.of(duplicates, "is", "are")
               + " duplicated, which producer retries can cause (--model kafka=idempotent forbids it)");
     }
     String claim =
         "%s in %s polled in order, none lost%s"
             .formatted(
-                Counted.of(polled, "message"),
-                Counted.of(partitions.logs.size(), "log"),
+                Plurals.of(polled, "message"),
+                Plurals.of(partitions.logs.size(), "log"),
                 remarks.isEmpty() ? "" : "; " + String.join("; ", remarks));
     String unread =
         new UnreadTail(history, settings.contains(LATEST))
             .check(partitions.logs.values(), operations);
-    String missing = missing(operations, polled);
+    String unknownReason = unknownReason(operations, polled);
     CheckResult result =
-        new Judgement(complaints.findings(), claim, missing == null ? undecided : missing)
+        new CheckOutcome(
+                violations.findings(),
+                claim,
+                unknownReason == null ? logStartProblem : unknownReason)
             .with("keys", partitions.logs.size())
             .with("polled", polled)
             .with("neverPolled", unseen)
             .with("duplicates", duplicates)
             .with("jumpsOfSubscribers", consumers.jumps)
-            .with("anomalies", complaints.counts())
-            .by(NAME, startNanos);
+            .with("anomalies", violations.counts())
+            .toResult(NAME, startNanos);
     return unread != null && result.verdict() instanceof Verdict.Valid
         ? result.withoutEvidence(unread)
         : result;
@@ -146,32 +150,34 @@ public record KafkaChecker(List<String> settings) implements Checker {
    * Returns why the history cannot be checked (an unsupported operation, or no polled message), or
    * null if it can.
    */
-  private static @Nullable String missing(List<LogOperation> operations, long polled) {
+  private static @Nullable String unknownReason(List<LogOperation> operations, long polled) {
     return operations.stream()
         .map(LogOperation::f)
-        .filter(f -> !LogOperation.isKnown(f))
+        .filter(f -> !LogOperation.isSupported(f))
         .reduce((first, last) -> last)
         .map(f -> "model kafka does not support the operation " + f)
         .orElse(polled == 0 ? "no message was ever polled" : null);
   }
 
-  private static long count(List<Message> messages, Predicate<Message> which) {
-    return messages.stream().filter(which).count();
+  private static long count(List<Message> messages, Predicate<Message> predicate) {
+    return messages.stream().filter(predicate).count();
   }
 
-  private static void duplicates(Log log, Complaints complaints) {
+  private static void reportDuplicates(Log log, LogViolations violations) {
     log.messages.values().stream()
         // A message from outside this history may legitimately have been sent twice.
-        .filter(message -> message.duplicated && message.sentBy >= 0)
+        .filter(message -> message.duplicated && message.sendEvent >= 0)
         .forEach(message ->
-            complaints.add(
+            violations.add(
                 LogAnomaly.DUPLICATE,
                 log,
                 message.offset,
                 () ->
                     "message %s was sent once, by %s, but is in the log twice"
-                        .formatted(Complaints.text(message.value), complaints.who(message.sentBy)),
-                message.sentBy,
-                message.polledBy));
+                        .formatted(
+                            LogViolations.text(message.value),
+                            violations.clientAndTime(message.sendEvent)),
+                message.sendEvent,
+                message.pollEvent));
   }
 }

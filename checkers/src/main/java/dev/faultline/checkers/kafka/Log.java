@@ -16,12 +16,12 @@ final class Log {
   final Map<Long, Message> byOffset = new HashMap<>();
 
   /** The lowest offset that was acknowledged to a producer. */
-  long begin = Long.MAX_VALUE;
+  long minAcknowledgedOffset = Long.MAX_VALUE;
 
   /** The highest acknowledged offset, keyed by the completion event at which it was reached. */
-  final NavigableMap<Integer, Long> heads = new TreeMap<>();
+  final NavigableMap<Integer, Long> maxOffsetByEvent = new TreeMap<>();
 
-  private long @Nullable [] sorted;
+  private long @Nullable [] sortedOffsets;
 
   Log(String key) {
     this.key = key;
@@ -32,31 +32,32 @@ final class Log {
   }
 
   long[] offsets() {
-    if (sorted == null || sorted.length < byOffset.size()) {
-      sorted = byOffset.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
+    if (sortedOffsets == null || sortedOffsets.length < byOffset.size()) {
+      sortedOffsets = byOffset.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
     }
-    return sorted;
+    return sortedOffsets;
   }
 
   /**
    * Returns the index in {@code offsets()} of the first known offset greater than {@code offset}.
    */
-  int after(long offset) {
+  int indexAfter(long offset) {
     int found = Arrays.binarySearch(offsets(), offset);
     return found < 0 ? -found - 1 : found + 1;
   }
 
-  String around(long offset) {
-    int middle = Math.max(0, after(offset) - 1);
+  String excerptAround(long offset) {
+    int middle = Math.max(0, indexAfter(offset) - 1);
     return "the log of %s: %s"
         .formatted(
             key.isEmpty() ? "the only key" : key,
             Arrays.stream(
                     offsets(), Math.max(0, middle - 2), Math.min(offsets().length, middle + 4))
-                .mapToObj(known ->
-                    known
+                .mapToObj(knownOffset ->
+                    knownOffset
                         + " → "
-                        + Complaints.text(Objects.requireNonNull(byOffset.get(known)).value))
+                        + LogViolations.text(
+                            Objects.requireNonNull(byOffset.get(knownOffset)).value))
                 .collect(Collectors.joining(", ")));
   }
 }

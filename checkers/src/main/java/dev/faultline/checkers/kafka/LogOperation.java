@@ -38,7 +38,7 @@ record LogOperation(
     List<Sent> sent,
     List<Polled> polled) {
 
-  static final long UNKNOWN = -1;
+  static final long UNKNOWN_OFFSET = -1;
 
   static final String SEND = "send";
   static final String POLL = "poll";
@@ -49,13 +49,13 @@ record LogOperation(
   private static final String OFFSET = "offset";
 
   /** Other names for a send. They imply a log only if their results have offsets. */
-  private static final Set<String> SENDS = Set.of("append", "produce", "publish");
+  private static final Set<String> SEND_SYNONYMS = Set.of("append", "produce", "publish");
 
   /** The functions that send or poll messages. A transaction can do both. */
-  private static final Set<String> MOVING = Set.of(SEND, POLL, TRANSACTION);
+  private static final Set<String> MESSAGE_FUNCTIONS = Set.of(SEND, POLL, TRANSACTION);
 
   /** The other functions of Jepsen's Kafka clients, which do not change any log. */
-  private static final Set<String> BESIDE =
+  private static final Set<String> CONTROL_FUNCTIONS =
       Set.of(ASSIGN, SUBSCRIBE, "crash", "debug-topic-partitions");
 
   /** A sent message. Its offset may be {@code UNKNOWN}. */
@@ -82,27 +82,29 @@ record LogOperation(
   }
 
   private static LogOperation of(History history, int last) {
-    boolean isOpen = history.type(last) == EventType.INVOKE;
-    int invocation = isOpen ? last : history.counterpart(last);
-    EventType outcome = isOpen ? EventType.INFO : history.type(last);
+    boolean isPending = history.type(last) == EventType.INVOKE;
+    int invocation = isPending ? last : history.counterpart(last);
+    EventType outcome = isPending ? EventType.INFO : history.type(last);
     String f = canonical(history.f(invocation));
     String key = Objects.requireNonNullElse(history.key(invocation), "");
-    List<Json> asked = steps(f, key, history.value(invocation));
-    List<Json> reported = isOpen ? List.of() : steps(f, key, history.value(last));
+    List<Json> requested = steps(f, key, history.value(invocation));
+    List<Json> reported = isPending ? List.of() : steps(f, key, history.value(last));
     List<Sent> sent = new ArrayList<>();
     List<Polled> polled = new ArrayList<>();
     boolean polls = false;
-    for (int i = 0; i < asked.size(); i++) {
-      List<Json> step = parts(asked.get(i));
-      List<Json> answer = i < reported.size() ? parts(reported.get(i)) : List.of();
+    for (int i = 0; i < requested.size(); i++) {
+      List<Json> step = parts(requested.get(i));
+      List<Json> result = i < reported.size() ? parts(reported.get(i)) : List.of();
       if (isNamed(step, POLL)) {
         polls = true;
-        if (answer.size() > 1) {
-          addPolled(i, key, answer.get(1), polled);
+        if (result.size() > 1) {
+          addPolled(i, key, result.get(1), polled);
         }
       } else if (isNamed(step, SEND) && step.size() > 2) {
         long offset =
-            answer.size() > 2 ? reportedOffset(outcome, step.get(2), answer.get(2)) : UNKNOWN;
+            result.size() > 2
+                ? reportedOffset(outcome, step.get(2), result.get(2))
+                : UNKNOWN_OFFSET;
         sent.add(new Sent(text(step.get(1)), step.get(2), offset));
       }
     }
@@ -110,7 +112,7 @@ record LogOperation(
         f,
         history.process(last),
         invocation,
-        isOpen ? Integer.MAX_VALUE : last,
+        isPending ? Integer.MAX_VALUE : last,
         outcome,
         polls,
         sent,
@@ -121,9 +123,9 @@ record LogOperation(
    * Adds the messages of one poll result, which is a map by key, or a bare list for the event's
    * key.
    */
-  private static void addPolled(int poll, String key, Json given, List<Polled> polled) {
+  private static void addPolled(int poll, String key, Json result, List<Polled> polled) {
     Map<String, Json> logs =
-        given instanceof Json.Obj(Map<String, Json> members) ? members : Map.of(key, given);
+        result instanceof Json.Obj(Map<String, Json> members) ? members : Map.of(key, result);
     logs.forEach((log, messages) -> {
       for (Json message : parts(messages)) {
         List<Json> pair = parts(message);
@@ -145,19 +147,19 @@ record LogOperation(
     return outcome == EventType.FAIL && f.equals(TRANSACTION);
   }
 
-  static boolean moves(String f) {
-    return MOVING.contains(f);
+  static boolean isMessageFunction(String f) {
+    return MESSAGE_FUNCTIONS.contains(f);
   }
 
-  static boolean isKnown(String f) {
-    return moves(canonical(f)) || BESIDE.contains(f);
+  static boolean isSupported(String f) {
+    return isMessageFunction(canonical(f)) || CONTROL_FUNCTIONS.contains(f);
   }
 
   private static String canonical(String f) {
-    if (SENDS.contains(f)) {
+    if (SEND_SYNONYMS.contains(f)) {
       return SEND;
     }
-    return !MOVING.contains(f) && Synonyms.usual(f).equals(POLL) ? POLL : f;
+    return !MESSAGE_FUNCTIONS.contains(f) && Synonyms.canonical(f).equals(POLL) ? POLL : f;
   }
 
   /**
@@ -168,12 +170,12 @@ record LogOperation(
     return f.equals(SEND)
         || f.equals(POLL)
         || hasSteps(value)
-        || (SENDS.contains(f) && Members.member(value, OFFSET) instanceof Json.Int);
+        || (SEND_SYNONYMS.contains(f) && Members.member(value, OFFSET) instanceof Json.Int);
   }
 
   /** Returns the steps in an event's value, wrapping a bare send or poll in a list. */
   private static List<Json> steps(String f, String key, Json value) {
-    if (moves(f) && hasSteps(value)) {
+    if (isMessageFunction(f) && hasSteps(value)) {
       return parts(value);
     }
     return switch (f) {
@@ -191,8 +193,8 @@ record LogOperation(
 
   private static boolean isNamed(List<Json> step, String name) {
     return !step.isEmpty()
-        && step.getFirst() instanceof Json.Text(String word)
-        && word.equals(name);
+        && step.getFirst() instanceof Json.Text(String function)
+        && function.equals(name);
   }
 
   private static List<Json> parts(Json value) {
@@ -207,7 +209,7 @@ record LogOperation(
     List<Json> pair = parts(reported);
     boolean hasOffset =
         outcome == EventType.OK || (pair.size() == 2 && pair.getLast().equals(message));
-    return hasOffset ? offset(reported) : UNKNOWN;
+    return hasOffset ? offset(reported) : UNKNOWN_OFFSET;
   }
 
   /** Extracts the offset from {@code [offset, value]}, {@code {"offset": n}} or a bare integer. */
@@ -215,7 +217,7 @@ record LogOperation(
     List<Json> pair = parts(reported);
     Json offset = pair.size() == 2 ? pair.getFirst() : reported;
     offset = offset instanceof Json.Obj ? Members.member(offset, OFFSET) : offset;
-    return offset instanceof Json.Int(long number) ? number : UNKNOWN;
+    return offset instanceof Json.Int(long number) ? number : UNKNOWN_OFFSET;
   }
 
   static String text(Json key) {

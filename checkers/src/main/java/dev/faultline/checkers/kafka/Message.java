@@ -8,28 +8,28 @@ import dev.faultline.checkers.json.Json;
  */
 final class Message {
   final Json value;
-  int sentBy = -1;
+  int sendEvent = -1;
   boolean acknowledged;
 
   /** Whether every attempt to send it failed. */
   boolean failed = true;
 
   /** Whether clients sent it more than once, so that duplicates are legitimate. */
-  boolean repeated;
+  boolean sentRepeatedly;
 
   /** Whether it appeared at two offsets although it was sent only once. */
   boolean duplicated;
 
-  long offset = LogOperation.UNKNOWN;
+  long offset = LogOperation.UNKNOWN_OFFSET;
 
   /** The first event that reported its offset. */
-  int reportedBy = -1;
+  int offsetEvent = -1;
 
   /** The completion of the first operation that polled it and did not abort. */
-  int polledBy = -1;
+  int pollEvent = -1;
 
   /** Whether an aborted operation polled it. */
-  boolean polledInVain;
+  boolean polledByAborted;
 
   boolean lost;
 

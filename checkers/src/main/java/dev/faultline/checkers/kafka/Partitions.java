@@ -11,21 +11,22 @@ import java.util.NavigableMap;
 
 /**
  * Collects what is known about each partition: the message at each offset, its sender, and whether
- * it was polled. Contradictions are reported to {@link Complaints}.
+ * it was polled. Contradictions are reported to {@link LogViolations}.
  */
 final class Partitions {
-  /** A message that was reported at the same offset as another message, {@code there}. */
-  private record Replaced(Log log, long offset, Message message, int reportedBy, Message there) {}
+  /** A message that was reported at the same offset as another message, {@code occupant}. */
+  private record OffsetConflict(
+      Log log, long offset, Message message, int offsetEvent, Message occupant) {}
 
-  private final List<Replaced> replaced = new ArrayList<>();
+  private final List<OffsetConflict> conflicts = new ArrayList<>();
   private final History history;
-  private final Complaints complaints;
+  private final LogViolations violations;
   private final boolean committedOnly;
   final Map<String, Log> logs = new LinkedHashMap<>();
 
-  Partitions(History history, Complaints complaints, boolean committedOnly) {
+  Partitions(History history, LogViolations violations, boolean committedOnly) {
     this.history = history;
-    this.complaints = complaints;
+    this.violations = violations;
     this.committedOnly = committedOnly;
   }
 
@@ -34,29 +35,29 @@ final class Partitions {
   }
 
   /** Records the sends of an operation. Operations must be passed in completion order. */
-  void sends(LogOperation operation) {
+  void recordSends(LogOperation operation) {
     int completion = operation.completion();
-    Map<String, Long> before = new HashMap<>();
+    Map<String, Long> maxOffsets = new HashMap<>();
     for (LogOperation.Sent each : operation.sent()) {
       Log log = log(each.key());
       Message message = log.messages.computeIfAbsent(each.value(), Message::new);
-      message.repeated |= message.sentBy >= 0;
-      message.sentBy =
-          message.sentBy < 0
+      message.sentRepeatedly |= message.sendEvent >= 0;
+      message.sendEvent =
+          message.sendEvent < 0
               ? operation.invocation()
-              : Math.min(message.sentBy, operation.invocation());
+              : Math.min(message.sendEvent, operation.invocation());
       message.failed &= operation.outcome() == EventType.FAIL;
       if (operation.isOk()) {
         message.acknowledged = true;
-        if (each.offset() != LogOperation.UNKNOWN) {
-          log.begin = Math.min(log.begin, each.offset());
-          mustFollow(log, each.offset(), before, completion);
-          is(log, each.offset(), message, completion);
+        if (each.offset() != LogOperation.UNKNOWN_OFFSET) {
+          log.minAcknowledgedOffset = Math.min(log.minAcknowledgedOffset, each.offset());
+          checkSendOrder(log, each.offset(), maxOffsets, completion);
+          recordOffset(log, each.offset(), message, completion);
         }
       }
     }
-    before.forEach((key, offset) -> {
-      NavigableMap<Integer, Long> heads = log(key).heads;
+    maxOffsets.forEach((key, offset) -> {
+      NavigableMap<Integer, Long> heads = log(key).maxOffsetByEvent;
       if (heads.isEmpty() || heads.lastEntry().getValue() < offset) {
         heads.put(completion, offset);
       }
@@ -67,20 +68,25 @@ final class Partitions {
    * Checks that a send's offset exceeds those acknowledged before it was invoked, and those of
    * earlier sends in the same operation.
    */
-  private void mustFollow(Log log, long offset, Map<String, Long> before, int completion) {
-    Long own = before.merge(log.key, offset, Math::max);
-    Map.Entry<Integer, Long> head = log.heads.lowerEntry(history.counterpart(completion));
-    boolean fallsBack = own > offset;
-    if (fallsBack || (head != null && head.getValue() >= offset)) {
-      int other = fallsBack || head == null ? completion : head.getKey();
-      long greater = fallsBack || head == null ? own : head.getValue();
-      complaints.add(
+  private void checkSendOrder(Log log, long offset, Map<String, Long> maxOffsets, int completion) {
+    Long operationMax = maxOffsets.merge(log.key, offset, Math::max);
+    Map.Entry<Integer, Long> head =
+        log.maxOffsetByEvent.lowerEntry(history.counterpart(completion));
+    boolean decreases = operationMax > offset;
+    if (decreases || (head != null && head.getValue() >= offset)) {
+      int other = decreases || head == null ? completion : head.getKey();
+      long greater = decreases || head == null ? operationMax : head.getValue();
+      violations.add(
           LogAnomaly.NONMONOTONIC_SEND,
           log,
-          Complaints.NOWHERE,
+          LogViolations.NO_OFFSET,
           () ->
               "a send by %s was assigned offset %d, after offset %d had been returned to %s"
-                  .formatted(complaints.who(completion), offset, greater, complaints.who(other)),
+                  .formatted(
+                      violations.clientAndTime(completion),
+                      offset,
+                      greater,
+                      violations.clientAndTime(other)),
           other,
           completion);
     }
@@ -90,19 +96,19 @@ final class Partitions {
    * Records and checks the messages that an operation polled. All sends must have been recorded
    * first.
    */
-  void polls(LogOperation operation) {
+  void recordPolls(LogOperation operation) {
     int completion = operation.completion();
     for (LogOperation.Polled each : operation.polled()) {
       Log log = log(each.key());
       Message message = log.messages.computeIfAbsent(each.value(), Message::new);
-      judge(log, message, each.offset(), completion);
+      checkPolledMessage(log, message, each.offset(), completion);
       if (operation.outcome() == EventType.FAIL) {
-        message.polledInVain = true;
-      } else if (message.polledBy < 0) {
-        message.polledBy = completion;
+        message.polledByAborted = true;
+      } else if (message.pollEvent < 0) {
+        message.pollEvent = completion;
       }
-      if (each.offset() != LogOperation.UNKNOWN) {
-        is(log, each.offset(), message, completion);
+      if (each.offset() != LogOperation.UNKNOWN_OFFSET) {
+        recordOffset(log, each.offset(), message, completion);
       }
     }
   }
@@ -111,44 +117,50 @@ final class Partitions {
    * Treats an indeterminate transaction as committed if a read-committed consumer received one of
    * its messages. All of its messages must then exist at the offsets reported to its producer.
    */
-  void isCommittedIfSeen(LogOperation crashed) {
+  void markCommittedIfPolled(LogOperation indeterminate) {
     boolean seen =
-        crashed.sent().stream()
+        indeterminate.sent().stream()
             .map(each -> log(each.key()).messages.get(each.value()))
-            .anyMatch(message -> message != null && message.polledBy >= 0 && !message.repeated);
-    for (LogOperation.Sent each : seen ? crashed.sent() : List.<LogOperation.Sent>of()) {
-      if (each.offset() != LogOperation.UNKNOWN) {
+            .anyMatch(
+                message -> message != null && message.pollEvent >= 0 && !message.sentRepeatedly);
+    for (LogOperation.Sent each : seen ? indeterminate.sent() : List.<LogOperation.Sent>of()) {
+      if (each.offset() != LogOperation.UNKNOWN_OFFSET) {
         Message message = log(each.key()).messages.computeIfAbsent(each.value(), Message::new);
         message.acknowledged = true;
-        is(log(each.key()), each.offset(), message, crashed.completion());
+        recordOffset(log(each.key()), each.offset(), message, indeterminate.completion());
       }
     }
   }
 
-  private void judge(Log log, Message message, long offset, int completion) {
+  private void checkPolledMessage(Log log, Message message, long offset, int completion) {
     int invocation = history.counterpart(completion);
     LogAnomaly kind = null;
-    String why = "";
-    if (message.sentBy < 0 ? offset >= log.begin : message.sentBy > completion) {
+    String explanation = "";
+    if (message.sendEvent < 0
+        ? offset >= log.minAcknowledgedOffset
+        : message.sendEvent > completion) {
       kind = LogAnomaly.UNSENT_READ;
-      why = "but no producer had sent it by then";
-    } else if (message.sentBy >= 0 && message.failed && committedOnly) {
+      explanation = "but no producer had sent it by then";
+    } else if (message.sendEvent >= 0 && message.failed && committedOnly) {
       kind = LogAnomaly.ABORTED_READ;
-      why = "but its send by " + complaints.who(message.sentBy) + " failed";
-    } else if (message.sentBy == invocation && !message.repeated && committedOnly) {
+      explanation = "but its send by " + violations.clientAndTime(message.sendEvent) + " failed";
+    } else if (message.sendEvent == invocation && !message.sentRepeatedly && committedOnly) {
       kind = LogAnomaly.PRECOMMITTED_READ;
-      why = "which it had sent in the same, still uncommitted transaction";
+      explanation = "which it had sent in the same, still uncommitted transaction";
     }
     if (kind != null) {
-      String reason = why;
-      complaints.add(
+      String reason = explanation;
+      violations.add(
           kind,
           log,
           offset,
           () ->
               "%s polled message %s, %s"
-                  .formatted(complaints.who(completion), Complaints.text(message.value), reason),
-          message.sentBy,
+                  .formatted(
+                      violations.clientAndTime(completion),
+                      LogViolations.text(message.value),
+                      reason),
+          message.sendEvent,
           completion);
     }
   }
@@ -157,30 +169,30 @@ final class Partitions {
    * Reports acknowledged messages that were never polled because another message was polled at
    * their offset.
    */
-  void findReplaced() {
-    for (Replaced each : replaced) {
+  void reportOverwritten() {
+    for (OffsetConflict each : conflicts) {
       Message message = each.message();
-      Message there = each.there();
+      Message occupant = each.occupant();
       if (message.acknowledged
-          && message.polledBy < 0
-          && there.polledBy >= 0
-          && !there.duplicated
+          && message.pollEvent < 0
+          && occupant.pollEvent >= 0
+          && !occupant.duplicated
           && !message.lost) {
         message.lost = true;
-        complaints.add(
+        violations.add(
             LogAnomaly.LOST_WRITE,
             each.log(),
             each.offset(),
             () ->
                 "message %s was assigned offset %d according to %s, but %s polled %s at that offset"
                     .formatted(
-                        Complaints.text(message.value),
+                        LogViolations.text(message.value),
                         each.offset(),
-                        complaints.who(each.reportedBy()),
-                        complaints.who(there.polledBy),
-                        Complaints.text(there.value)),
-            message.sentBy,
-            there.polledBy);
+                        violations.clientAndTime(each.offsetEvent()),
+                        violations.clientAndTime(occupant.pollEvent),
+                        LogViolations.text(occupant.value)),
+            message.sendEvent,
+            occupant.pollEvent);
       }
     }
   }
@@ -189,30 +201,32 @@ final class Partitions {
    * Records that {@code event} reported {@code message} at {@code offset}, and detects conflicts
    * and duplicates.
    */
-  private void is(Log log, long offset, Message message, int event) {
+  private void recordOffset(Log log, long offset, Message message, int event) {
     Message other = log.byOffset.putIfAbsent(offset, message);
     if (other != null && other != message) {
-      replaced.add(new Replaced(log, offset, message, event, other));
-      replaced.add(new Replaced(log, offset, other, other.reportedBy, message));
-      complaints.add(
+      conflicts.add(new OffsetConflict(log, offset, message, event, other));
+      conflicts.add(new OffsetConflict(log, offset, other, other.offsetEvent, message));
+      violations.add(
           LogAnomaly.INCONSISTENT_OFFSETS,
           log,
-          Complaints.NOWHERE,
+          LogViolations.NO_OFFSET,
           () ->
               "offset %d holds two messages: %s, according to %s, and %s"
                   .formatted(
                       offset,
-                      Complaints.text(message.value),
-                      complaints.who(event),
-                      Complaints.text(other.value)),
-          other.polledBy < 0 ? other.sentBy : other.polledBy,
+                      LogViolations.text(message.value),
+                      violations.clientAndTime(event),
+                      LogViolations.text(other.value)),
+          other.pollEvent < 0 ? other.sendEvent : other.pollEvent,
           event);
     }
     message.duplicated |=
-        message.offset != LogOperation.UNKNOWN && message.offset != offset && !message.repeated;
-    if (message.offset == LogOperation.UNKNOWN) {
+        message.offset != LogOperation.UNKNOWN_OFFSET
+            && message.offset != offset
+            && !message.sentRepeatedly;
+    if (message.offset == LogOperation.UNKNOWN_OFFSET) {
       message.offset = offset;
-      message.reportedBy = event;
+      message.offsetEvent = event;
     }
   }
 }

@@ -1,6 +1,6 @@
 package dev.faultline.checkers.kafka;
 
-import dev.faultline.checkers.Counted;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
@@ -66,14 +66,14 @@ final class UnreadTail {
     if (tails.isEmpty()) {
       return null;
     }
-    follow(operations);
+    trackConsumers(operations);
     boolean hasFinalPhase = FaultWindows.of(history).phase(Phase.FINAL).isPresent();
     long count = 0;
     String example = "";
     for (Log log : logs) {
       for (Message message : tails.getOrDefault(log.key, List.of())) {
         if ((hasFinalPhase || isOverdue(log, message)) && count++ == 0) {
-          example = Complaints.text(message.value) + (log.key.isEmpty() ? "" : " in " + log.key);
+          example = LogViolations.text(message.value) + (log.key.isEmpty() ? "" : " in " + log.key);
         }
       }
     }
@@ -81,7 +81,7 @@ final class UnreadTail {
         ? null
         : "consumers tried to read to the end, but %s never polled, such as %s; the history does not show whether messages were lost or only delayed"
             .formatted(
-                Counted.of(count, "acknowledged message was", "acknowledged messages were"),
+                Plurals.of(count, "acknowledged message was", "acknowledged messages were"),
                 example);
   }
 
@@ -89,18 +89,20 @@ final class UnreadTail {
   private static List<Message> tail(Log log) {
     long lastPolled =
         log.messages.values().stream()
-            .filter(message -> message.polledBy >= 0)
+            .filter(message -> message.pollEvent >= 0)
             .mapToLong(message -> message.offset)
             .max()
-            .orElse(LogOperation.UNKNOWN);
+            .orElse(LogOperation.UNKNOWN_OFFSET);
     return log.messages.values().stream()
-        .filter(message -> message.acknowledged && message.polledBy < 0 && !message.polledInVain)
-        .filter(message -> message.offset == LogOperation.UNKNOWN || message.offset > lastPolled)
-        .sorted(Comparator.comparingInt(message -> message.sentBy))
+        .filter(
+            message -> message.acknowledged && message.pollEvent < 0 && !message.polledByAborted)
+        .filter(
+            message -> message.offset == LogOperation.UNKNOWN_OFFSET || message.offset > lastPolled)
+        .sorted(Comparator.comparingInt(message -> message.sendEvent))
         .toList();
   }
 
-  private void follow(List<LogOperation> operations) {
+  private void trackConsumers(List<LogOperation> operations) {
     Map<Integer, Session> sessions = new HashMap<>();
     for (LogOperation operation : operations) {
       String f = operation.f();
@@ -116,12 +118,12 @@ final class UnreadTail {
           session = new Session(session.logs(), operation.completion());
           sessions.put(operation.process(), session);
         }
-        polled(operation, session);
+        recordPoll(operation, session);
       }
     }
   }
 
-  private void polled(LogOperation poll, Session session) {
+  private void recordPoll(LogOperation poll, Session session) {
     String onlyLog = history.key(poll.invocation());
     emptyPolls.forEach((log, polls) -> {
       boolean isConsumed =
@@ -137,10 +139,10 @@ final class UnreadTail {
   }
 
   private boolean isOverdue(Log log, Message message) {
-    int acknowledged = history.counterpart(message.sentBy);
+    int acknowledged = history.counterpart(message.sendEvent);
     return emptyPolls.getOrDefault(log.key, Map.of()).values().stream()
         .anyMatch(poll ->
             poll.invocation() > acknowledged
-                && (!startsAtLatest || poll.firstPoll() < message.sentBy));
+                && (!startsAtLatest || poll.firstPoll() < message.sendEvent));
   }
 }

@@ -22,7 +22,7 @@
  *   <li>An acknowledged message is lost if no consumer ever received it, and a consumer skipped its
  *       offset or found another message there ({@code lost-write}). If consumers start at the
  *       earliest offset, so is one that precedes the first polled message ({@link
- *       dev.faultline.checkers.kafka.Beginnings}).
+ *       dev.faultline.checkers.kafka.LogStartCheck}).
  *   <li>A transaction's messages are visible only after it commits. It cannot read its own messages
  *       ({@code precommitted-read}). Transactions cannot read from each other in a cycle, or from
  *       one that has not started ({@code G1c}). An indeterminate transaction counts as committed if

@@ -11,7 +11,7 @@ import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.history.HistorySize;
 import dev.faultline.checkers.history.HistoryTooLargeException;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.recognition.Recognition;
@@ -53,7 +53,7 @@ public final class LargeHistory {
   private record Part(BitSet buckets, long size) {
 
     boolean has(@Nullable String key) {
-      return buckets.get(Survey.bucket(key));
+      return buckets.get(HistoryScan.bucket(key));
     }
   }
 
@@ -62,9 +62,9 @@ public final class LargeHistory {
   private final LongSupplier clock;
   private final long startNanos;
   private final long deadlineNanos;
-  private final Survey survey;
-  private final Map<Integer, Event> shown = new TreeMap<>();
-  private @Nullable String outOfTime;
+  private final HistoryScan scan;
+  private final Map<Integer, Event> evidenceEvents = new TreeMap<>();
+  private @Nullable String timeoutReason;
   private long eventsLeft;
 
   /** The number of keys in the parts checked so far. Written by several threads. */
@@ -77,7 +77,7 @@ public final class LargeHistory {
     this.clock = clock;
     startNanos = clock.getAsLong();
     deadlineNanos = startNanos + time.toNanos();
-    survey = new Survey(keys, limits());
+    scan = new HistoryScan(keys, limits());
   }
 
   /**
@@ -85,7 +85,7 @@ public final class LargeHistory {
    * memoryBytes} of memory.
    */
   public static boolean isTooLarge(Path file, long memoryBytes) throws IOException {
-    return HistorySize.of(file).events() > memoryBytes / PartSizes.MEMORY_AN_EVENT;
+    return HistorySize.of(file).events() > memoryBytes / PartSizes.BYTES_PER_EVENT;
   }
 
   /**
@@ -95,23 +95,23 @@ public final class LargeHistory {
    * @throws dev.faultline.checkers.history.HistoryFormatException if the file is malformed
    * @throws IOException if the file cannot be read
    */
-  public static LargeHistory survey(Path file, Set<String> keys, Budget budget) throws IOException {
-    return survey(file, keys, budget.time(), PartSizes.within(budget), System::nanoTime);
+  public static LargeHistory scan(Path file, Set<String> keys, Budget budget) throws IOException {
+    return scan(file, keys, budget.time(), PartSizes.within(budget), System::nanoTime);
   }
 
-  static LargeHistory survey(
+  static LargeHistory scan(
       Path file, Set<String> keys, Duration time, PartSizes sizes, LongSupplier clock)
       throws IOException {
     LargeHistory history = new LargeHistory(file, keys, time, sizes, clock);
     try {
-      HistoryReader.scan(file, history.survey);
-    } catch (BudgetSpentException unused) {
-      int seen = history.survey.events;
-      history.outOfTime =
+      HistoryReader.scan(file, history.scan);
+    } catch (BudgetExceededException unused) {
+      int seen = history.scan.events;
+      history.timeoutReason =
           String.format(
               Locale.ROOT,
               "the check timed out after %s while counting events, at event %,d of about %,d; give the check more time",
-              history.spent(),
+              history.formatElapsed(),
               seen,
               Math.max(HistorySize.of(file).events(), seen));
     }
@@ -119,27 +119,27 @@ public final class LargeHistory {
   }
 
   public Recognition recognition() {
-    return survey.recogniser.recognition();
+    return scan.recogniser.recognition();
   }
 
   /** Returns the number of client invocations, regardless of key and outcome. */
   public long operations() {
-    return survey.operations;
+    return scan.operations;
   }
 
   /** Returns the total number of events in the file. */
   public int size() {
-    return survey.events;
+    return scan.events;
   }
 
   /** Returns whether the file {@linkplain History#isCutOff is truncated}. */
-  public boolean isCutOff() {
-    return survey.isCutOff;
+  public boolean isTruncated() {
+    return scan.isTruncated;
   }
 
   /** Returns the number of client events on the selected keys. */
   public long events() {
-    return IntStream.of(survey.sizes).asLongStream().sum();
+    return IntStream.of(scan.bucketSizes).asLongStream().sum();
   }
 
   /**
@@ -147,14 +147,14 @@ public final class LargeHistory {
    * timed out.
    */
   public Set<String> absentKeys() {
-    return outOfTime == null ? survey.absent : Set.of();
+    return timeoutReason == null ? scan.absentKeys : Set.of();
   }
 
   /**
    * Returns the keys that occur in the file, or only the first ones if there are too many to store.
    */
-  public Set<String> someKeys() {
-    return survey.known;
+  public Set<String> knownKeys() {
+    return scan.knownKeys;
   }
 
   /**
@@ -164,27 +164,27 @@ public final class LargeHistory {
    */
   public CheckResult check(LinearizabilityChecker checker) throws IOException {
     Report report = checker.report();
-    if (outOfTime != null) {
-      return LinearizabilityChecker.unknown(report, outOfTime);
+    if (timeoutReason != null) {
+      return LinearizabilityChecker.unknown(report, timeoutReason);
     }
     if (operations() == 0) {
       return LinearizabilityChecker.unknown(report, LinearizabilityChecker.NO_OPERATION);
     }
-    shown.clear();
+    evidenceEvents.clear();
     eventsLeft = events();
     keysDone = 0;
     try {
       checkParts(checker, report);
-    } catch (BudgetSpentException unused) {
-      report.unread(
+    } catch (BudgetExceededException unused) {
+      report.addUnknown(
           String.format(
               Locale.ROOT,
               "the check timed out after %s with %,d events unchecked; give the check more time",
-              spent(),
+              formatElapsed(),
               eventsLeft));
     }
-    CheckResult result = survey.observations.require(report.result());
-    return survey.doubt == null ? result : result.doubted(survey.doubt);
+    CheckResult result = scan.observations.require(report.result());
+    return scan.doubt == null ? result : result.doubted(scan.doubt);
   }
 
   /**
@@ -192,34 +192,35 @@ public final class LargeHistory {
    * refer to.
    */
   public History evidence() {
-    Map<Integer, Event> events = new TreeMap<>(survey.faults);
-    events.putAll(shown);
+    Map<Integer, Event> events = new TreeMap<>(scan.faults);
+    events.putAll(evidenceEvents);
     HistoryBuilder builder = new HistoryBuilder();
     for (Event event : events.values()) {
       int unused = builder.append(event);
     }
-    int[] places = events.keySet().stream().mapToInt(Integer::intValue).toArray();
-    return builder.buildExcerpt(places, survey.timed);
+    int[] positions = events.keySet().stream().mapToInt(Integer::intValue).toArray();
+    return builder.buildExcerpt(positions, scan.timed);
   }
 
   /** Checks the buckets in parts that fit in memory, smallest buckets first. */
   private void checkParts(LinearizabilityChecker checker, Report report) throws IOException {
     int[] buckets =
         Operations.sorted(
-            Survey.BUCKETS, i -> survey.sizes[i] == 0 ? Operation.NEVER : survey.sizes[i]);
+            HistoryScan.BUCKETS,
+            i -> scan.bucketSizes[i] == 0 ? Operation.NEVER : scan.bucketSizes[i]);
     long maxSize = sizes.maxEvents();
     int next = 0;
     while (next < buckets.length) {
       limits().check();
       Part part = part(buckets, next, maxSize);
       int count = part.buckets().cardinality();
-      boolean fits = fits(part, checker, report);
+      boolean fits = tryCheck(part, checker, report);
       if (!fits && count > 1) {
         maxSize = part.size() / 2;
         continue;
       }
       if (!fits) {
-        report.unread(tooLarge(part));
+        report.addUnknown(tooLargeReason(part));
       }
       eventsLeft -= part.size();
       next += count;
@@ -231,40 +232,40 @@ public final class LargeHistory {
    * events, or a single bucket if that alone has more.
    */
   private Part part(int[] buckets, int next, long maxSize) {
-    BitSet some = new BitSet(Survey.BUCKETS);
+    BitSet selected = new BitSet(HistoryScan.BUCKETS);
     long size = 0;
     for (int i = next; i < buckets.length; i++) {
-      int more = survey.sizes[buckets[i]];
-      if (size > 0 && size + more > maxSize) {
+      int bucketSize = scan.bucketSizes[buckets[i]];
+      if (size > 0 && size + bucketSize > maxSize) {
         break;
       }
-      some.set(buckets[i]);
-      size += more;
+      selected.set(buckets[i]);
+      size += bucketSize;
     }
-    return new Part(some, size);
+    return new Part(selected, size);
   }
 
   /** Loads and checks {@code part}. Returns false if it does not fit in memory. */
-  private boolean fits(Part part, LinearizabilityChecker checker, Report report)
+  private boolean tryCheck(Part part, LinearizabilityChecker checker, Report report)
       throws IOException {
-    if (sizes.isHopeless(part.size())) {
+    if (sizes.exceedsHeap(part.size())) {
       return false;
     }
     int before = keysDone;
     try {
       History history = read(part);
-      int keys = survey.keys();
+      int keys = scan.estimateKeyCount();
       CheckProgress progress =
-          (done, ofPart) -> {
-            keysDone = before + ofPart;
-            checker.progress.advanced(before + done, Math.max(keys, before + ofPart));
+          (done, keysInPart) -> {
+            keysDone = before + keysInPart;
+            checker.progress.advanced(before + done, Math.max(keys, before + keysInPart));
           };
-      checker.checkPart(history, share(part.size()), progress, report);
+      checker.checkPart(history, limitsFor(part.size()), progress, report);
       for (Finding finding : report.findings()) {
-        for (int place : finding.events()) {
-          int index = history.indexOf(place);
+        for (int position : finding.events()) {
+          int index = history.indexOf(position);
           if (index >= 0) { // Otherwise it belongs to another part.
-            shown.put(place, history.event(index));
+            evidenceEvents.put(position, history.event(index));
           }
         }
       }
@@ -278,27 +279,27 @@ public final class LargeHistory {
   private History read(Part part) throws IOException {
     Limits limits = limits();
     HistoryBuilder builder = new HistoryBuilder();
-    int[] places = new int[Math.toIntExact(part.size())];
+    int[] positions = new int[Math.toIntExact(part.size())];
     HistoryReader.scan(
         file,
-        (place, event, key) -> {
-          limits.look(place);
-          if (!event.isNemesis() && survey.isWanted(key) && part.has(key)) {
-            if (builder.size() == places.length) {
+        (position, event, key) -> {
+          limits.checkPeriodically(position);
+          if (!event.isNemesis() && scan.isSelected(key) && part.has(key)) {
+            if (builder.size() == positions.length) {
               throw new IOException(file + " changed during the check; check a copy of it");
             }
-            places[builder.size()] = place;
+            positions[builder.size()] = position;
             int unused = builder.append(event);
           }
         });
-    return builder.buildExcerpt(places, survey.timed);
+    return builder.buildExcerpt(positions, scan.timed);
   }
 
   /**
    * Returns the limits for a part of {@code events} events: its proportional share of the remaining
    * time, but at least half of that time.
    */
-  private Limits share(long events) {
+  private Limits limitsFor(long events) {
     long now = clock.getAsLong();
     long left = deadlineNanos - now;
     long share = Math.max((long) ((double) left * events / eventsLeft), left / 2);
@@ -309,16 +310,16 @@ public final class LargeHistory {
     return new Limits(deadlineNanos, sizes.memoryBytes(), clock);
   }
 
-  private String spent() {
-    return Times.span(clock.getAsLong() - startNanos);
+  private String formatElapsed() {
+    return Times.duration(clock.getAsLong() - startNanos);
   }
 
-  private String tooLarge(Part part) {
+  private String tooLargeReason(Part part) {
     return String.format(
         Locale.ROOT,
         "%s: %,d events do not fit in memory; give the JVM more memory (-Xmx), or use fewer operations per key",
-        survey.known.stream()
-            .filter(key -> survey.isWanted(key) && part.has(key))
+        scan.knownKeys.stream()
+            .filter(key -> scan.isSelected(key) && part.has(key))
             .findFirst()
             .orElse("operations without a key"),
         part.size());

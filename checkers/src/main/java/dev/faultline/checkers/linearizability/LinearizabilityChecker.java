@@ -8,7 +8,7 @@ import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -61,7 +61,7 @@ public final class LinearizabilityChecker implements Checker {
       Model<?> model,
       Set<String> keys,
       CheckProgress progress,
-      boolean order,
+      boolean showsOrder,
       int threads,
       LongSupplier clock,
       BiFunction<Finding, History, Finding> classifier) {
@@ -69,14 +69,14 @@ public final class LinearizabilityChecker implements Checker {
     this.model = model;
     this.keys = keys;
     this.progress = progress;
-    this.order = order;
+    this.order = showsOrder;
     this.threads = threads;
     this.clock = clock;
   }
 
   /** Returns a copy of this checker that checks only the given keys. */
-  public LinearizabilityChecker onlyKeys(Set<String> only) {
-    Set<String> wanted = Collections.unmodifiableSet(new LinkedHashSet<>(only));
+  public LinearizabilityChecker onlyKeys(Set<String> selectedKeys) {
+    Set<String> wanted = Collections.unmodifiableSet(new LinkedHashSet<>(selectedKeys));
     return new LinearizabilityChecker(model, wanted, progress, order, threads, clock, classifier);
   }
 
@@ -114,9 +114,11 @@ public final class LinearizabilityChecker implements Checker {
     return this;
   }
 
-  /** Returns a copy of this checker that implements {@link #classify} with {@code other}. */
-  public LinearizabilityChecker classifiedBy(BiFunction<Finding, History, Finding> other) {
-    return new LinearizabilityChecker(model, keys, progress, order, threads, clock, other);
+  /**
+   * Returns a copy of this checker that implements {@link #classify} with {@code newClassifier}.
+   */
+  public LinearizabilityChecker classifiedBy(BiFunction<Finding, History, Finding> newClassifier) {
+    return new LinearizabilityChecker(model, keys, progress, order, threads, clock, newClassifier);
   }
 
   @Override
@@ -129,8 +131,8 @@ public final class LinearizabilityChecker implements Checker {
     return order;
   }
 
-  LinearizabilityChecker withClock(LongSupplier other) {
-    return new LinearizabilityChecker(model, keys, progress, order, threads, other, classifier);
+  LinearizabilityChecker withClock(LongSupplier newClock) {
+    return new LinearizabilityChecker(model, keys, progress, order, threads, newClock, classifier);
   }
 
   /** Returns the kinds of finding that this checker reports. */
@@ -156,7 +158,7 @@ public final class LinearizabilityChecker implements Checker {
     ParallelKeyCheck check;
     try {
       check = new ParallelKeyCheck(recording.history(), this, limits, report);
-    } catch (BudgetSpentException unused) {
+    } catch (BudgetExceededException unused) {
       return unknown(
           report, "the check timed out before it examined any operation; give the check more time");
     } catch (OutOfMemoryError unused) {
@@ -181,7 +183,7 @@ public final class LinearizabilityChecker implements Checker {
    * Checks part of a history and adds the results to {@code report}.
    *
    * @param listener receives progress updates
-   * @throws BudgetSpentException if time runs out before any operation is examined
+   * @throws BudgetExceededException if time runs out before any operation is examined
    */
   void checkPart(History part, Limits limits, CheckProgress listener, Report report) {
     new ParallelKeyCheck(part, reportingTo(listener), limits, report).check();

@@ -38,82 +38,82 @@ public final class Models {
    * An entry in the registry.
    *
    * @param operations a description of the model's functions and values
-   * @param make creates the model from its parameter, which is {@link Json#NULL} if none was given;
-   *     returns empty if the parameter is invalid
+   * @param factory creates the model from its parameter, which is {@link Json#NULL} if none was
+   *     given; returns empty if the parameter is invalid
    */
-  private record Row(
-      String name, String operations, Function<Json, Optional<? extends Model<?>>> make) {}
+  private record Entry(
+      String name, String operations, Function<Json, Optional<? extends Model<?>>> factory) {}
 
-  private static final List<Row> ROWS =
+  private static final List<Entry> ENTRIES =
       List.of(
-          new Row(
+          new Entry(
               "cas-register",
               "read, write v, cas [old, new]; cas-register=0 starts at 0,"
                   + " cas-register=found at each key's existing value",
               initial -> Optional.of(new Register("cas-register", true, initial))),
-          new Row(
+          new Entry(
               "register",
               "read, write v",
               initial -> Optional.of(new Register("register", false, initial))),
-          row(
+          entry(
               new VersionedRegister(),
               "cas-register whose results include the key's version, as in etcd"),
-          new Row(
+          new Entry(
               "multi-register",
               "txn [[\"r\", k, null], [\"w\", k, v]] over several registers",
               initial -> Optional.of(new MultiRegister(initial))),
-          row(new AppendKv(), "get, put s, append s (Porcupine's kv)"),
-          row(Semaphore.mutex(), "acquire, release; any client may release"),
-          row(Semaphore.ownedMutex(), "a mutex that only its holder may release"),
-          row(Semaphore.reentrant(), "an owned mutex that its holder may acquire again"),
-          new Row(
+          entry(new AppendKv(), "get, put s, append s (Porcupine's kv)"),
+          entry(Semaphore.mutex(), "acquire, release; any client may release"),
+          entry(Semaphore.ownedMutex(), "a mutex that only its holder may release"),
+          entry(Semaphore.reentrant(), "an owned mutex that its holder may acquire again"),
+          new Entry(
               "semaphore",
               "acquire, release by any client; semaphore=3 has 3 permits",
               permits -> permits(permits).map(Semaphore::of)),
-          new Row(
+          new Entry(
               "owned-semaphore",
               "a semaphore whose permits only their holders may release",
               permits -> permits(permits).map(Semaphore::owned)),
-          row(new FencedLock(), "acquire -> token, release; tokens must increase"),
-          row(new Counter(), "add n, add-and-get n, read"),
-          row(
+          entry(new FencedLock(), "acquire -> token, release; tokens must increase"),
+          entry(new Counter(), "add n, add-and-get n, read"),
+          entry(
               new Counter(Counter.Answer.SUM_AFTER),
               "a counter whose add returns the new sum (Redis INCR)"),
-          row(
+          entry(
               new Counter(Counter.Answer.SUM_BEFORE),
               "a counter whose add returns the old sum (Java's getAndAdd)"),
-          row(
+          entry(
               new NumberRegister(new Counter()),
               "cas-register and counter operations on one key (Redis)"),
-          row(
+          entry(
               new NumberRegister(new Counter(Counter.Answer.SUM_AFTER)),
               "a number-register whose add returns the new sum"),
-          row(new SetOfValues(), "add x, remove x, contains x, read"),
-          row(Sequence.QUEUE, "enqueue x, dequeue; first in, first out"),
-          row(new UnorderedQueue(false), "enqueue x, dequeue, drain; any order, no value lost"),
-          row(
+          entry(new SetOfValues(), "add x, remove x, contains x, read"),
+          entry(Sequence.QUEUE, "enqueue x, dequeue; first in, first out"),
+          entry(new UnorderedQueue(false), "enqueue x, dequeue, drain; any order, no value lost"),
+          entry(
               new UnorderedQueue(true),
               "an unordered queue that may redeliver (Jepsen's total-queue)"),
-          row(Sequence.STACK, "push x, pop"),
-          row(new UniqueIds(), "generate -> id; IDs must be unique"),
-          row(new Echo(), "echo x -> x"),
-          new Row(
+          entry(Sequence.STACK, "push x, pop"),
+          entry(new UniqueIds(), "generate -> id; IDs must be unique"),
+          entry(new Echo(), "echo x -> x"),
+          new Entry(
               "bank",
               "transfer {from, to, amount}, read -> {account: balance}; bank=100 has a total of 100",
               total -> bank("bank", total)),
-          new Row(
+          new Entry(
               "overdraft-bank",
               "a bank whose balances may be negative",
               total -> bank("overdraft-bank", total)),
-          row(new EtcdKv(), "txn of get, put, delete and conditions over keys, with revisions"));
+          entry(new EtcdKv(), "txn of get, put, delete and conditions over keys, with revisions"));
 
   private Models() {}
 
-  private static Row row(Model<?> model, String operations) {
-    return new Row(
+  private static Entry entry(Model<?> model, String operations) {
+    return new Entry(
         model.name(),
         operations,
-        given -> given instanceof Json.Null ? Optional.of(model) : Optional.empty());
+        parameter -> parameter instanceof Json.Null ? Optional.of(model) : Optional.empty());
   }
 
   private static Optional<Model<?>> bank(String name, Json total) {
@@ -126,8 +126,8 @@ public final class Models {
    * Parses a semaphore's number of permits, which is unlimited by default. Returns empty if it is
    * invalid.
    */
-  private static Optional<Integer> permits(Json given) {
-    return switch (given) {
+  private static Optional<Integer> permits(Json parameter) {
+    return switch (parameter) {
       case Json.Null unused -> Optional.of(Semaphore.UNLIMITED);
       case Json.Int(long permits) when permits > 0 && permits < Semaphore.UNLIMITED ->
           Optional.of((int) permits);
@@ -150,7 +150,7 @@ public final class Models {
       return model(name, Json.NULL);
     }
     if (name.endsWith("=found")) {
-      return model(name.substring(0, equals), Register.FOUND)
+      return model(name.substring(0, equals), Register.INFERRED)
           .filter(model -> model instanceof Register);
     }
     try {
@@ -170,13 +170,13 @@ public final class Models {
 
   /** Returns the names of all models, for listings and spelling suggestions. */
   public static List<String> names() {
-    return ROWS.stream().map(Row::name).toList();
+    return ENTRIES.stream().map(Entry::name).toList();
   }
 
   /** Returns a map from each model's name to a description of its operations. */
   public static Map<String, String> descriptions() {
     Map<String, String> descriptions = new LinkedHashMap<>();
-    ROWS.forEach(row -> descriptions.put(row.name(), row.operations()));
+    ENTRIES.forEach(entry -> descriptions.put(entry.name(), entry.operations()));
     return descriptions;
   }
 
@@ -199,16 +199,16 @@ public final class Models {
             switch (candidate) {
               case Candidate.Linearizable(String name, String unused) -> Stream.of(name);
               case Candidate.Transactional unused -> Stream.of("multi-register");
-              case Candidate.Special unused -> Stream.<String>empty();
+              case Candidate.WithChecker unused -> Stream.<String>empty();
             })
         .reduce((unused, last) -> last)
         .orElse("cas-register");
   }
 
   private static Optional<Model<?>> model(String name, Json parameter) {
-    return ROWS.stream()
-        .filter(row -> row.name().equals(name))
+    return ENTRIES.stream()
+        .filter(entry -> entry.name().equals(name))
         .findFirst()
-        .flatMap(row -> row.make().apply(parameter));
+        .flatMap(entry -> entry.factory().apply(parameter));
   }
 }

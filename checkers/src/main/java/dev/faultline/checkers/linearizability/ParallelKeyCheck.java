@@ -7,9 +7,9 @@ import dev.faultline.checkers.linearizability.evidence.KeyEvidence;
 import dev.faultline.checkers.linearizability.objects.Register;
 import dev.faultline.checkers.linearizability.operations.KeyHistory;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import dev.faultline.checkers.linearizability.search.Linearization;
 import dev.faultline.checkers.linearizability.search.SearchResult;
 import java.util.Arrays;
@@ -37,7 +37,7 @@ final class ParallelKeyCheck {
   private static final long MAX_MEMORY_BYTES = 8L << 30;
 
   /** The approximate memory per operation, in columnar form, while an algorithm processes it. */
-  private static final long BYTES_AN_OPERATION = 48;
+  private static final long BYTES_PER_OPERATION = 48;
 
   private final History history;
   private final long memoryBytes;
@@ -48,7 +48,7 @@ final class ParallelKeyCheck {
   private final int[][] keys;
 
   private final LinearizabilityChecker checker;
-  private final AtomicInteger done = new AtomicInteger();
+  private final AtomicInteger keysDone = new AtomicInteger();
 
   /** Set to cancel the remaining work when a check throws or the calling thread is interrupted. */
   private volatile boolean stopped;
@@ -69,23 +69,23 @@ final class ParallelKeyCheck {
   void check() {
     int[][] smallFirst =
         Arrays.stream(keys)
-            .filter(this::isWanted)
+            .filter(this::isSelected)
             .sorted(Comparator.comparingInt(key -> key.length))
             .toArray(int[][]::new);
-    Queue<Unfinished> unfinished = new ConcurrentLinkedQueue<>();
-    forEach(
+    Queue<TimedOutKey> timedOut = new ConcurrentLinkedQueue<>();
+    forEachInParallel(
         List.of(smallFirst),
-        (key, share) -> {
-          check(key, share, result -> unfinished.add(new Unfinished(key, result, share.nanos())));
-          checker.progress.advanced(done.incrementAndGet(), smallFirst.length);
+        (key, budget) -> {
+          check(key, budget, result -> timedOut.add(new TimedOutKey(key, result, budget.nanos())));
+          checker.progress.advanced(keysDone.incrementAndGet(), smallFirst.length);
         });
-    forEach(
-        List.copyOf(unfinished),
-        (key, share) -> {
-          if (share.nanos() > key.shareNanos()) {
-            check(key.invocations(), share, report::searched);
+    forEachInParallel(
+        List.copyOf(timedOut),
+        (key, budget) -> {
+          if (budget.nanos() > key.budgetNanos()) {
+            check(key.invocations(), budget, report::addResult);
           } else {
-            report.searched(key.result());
+            report.addResult(key.result());
           }
         });
   }
@@ -95,19 +95,19 @@ final class ParallelKeyCheck {
    * the key is retried with the time that the other keys left unused.
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  private record Unfinished(int[] invocations, KeyResult result, long shareNanos) {}
+  private record TimedOutKey(int[] invocations, KeyResult result, long budgetNanos) {}
 
   /** The budget of one key. The remaining time is divided equally among the remaining keys. */
-  private record Share(long nanos, Limits limits) {}
+  private record KeyBudget(long nanos, Limits limits) {}
 
-  private <K> void forEach(List<K> wanted, BiConsumer<K, Share> checking) {
-    int threads = Math.min(checker.threads, wanted.size());
+  private <K> void forEachInParallel(List<K> items, BiConsumer<K, KeyBudget> action) {
+    int threads = Math.min(checker.threads, items.size());
     AtomicInteger next = new AtomicInteger();
     Runnable worker =
         () -> {
           try {
-            for (int i; (i = next.getAndIncrement()) < wanted.size() && !stopped; ) {
-              checking.accept(wanted.get(i), share(wanted.size() - i, threads));
+            for (int i; (i = next.getAndIncrement()) < items.size() && !stopped; ) {
+              action.accept(items.get(i), budgetFor(items.size() - i, threads));
             }
           } catch (RuntimeException e) {
             stopped = true; // The model is faulty, so the other results are useless.
@@ -121,14 +121,14 @@ final class ParallelKeyCheck {
     }
   }
 
-  private Share share(int keysLeft, int threads) {
+  private KeyBudget budgetFor(int keysLeft, int threads) {
     long now = checker.clock.getAsLong();
     long nanos = Math.max(0, deadlineNanos - now) / ((keysLeft + threads - 1) / threads);
-    return new Share(
+    return new KeyBudget(
         nanos, new Limits(now + nanos, memoryBytes / threads, checker.clock).until(() -> stopped));
   }
 
-  private boolean isWanted(int[] key) {
+  private boolean isSelected(int[] key) {
     String name = history.key(key[0]);
     return checker.keys.isEmpty() || (name != null && checker.keys.contains(name));
   }
@@ -137,9 +137,9 @@ final class ParallelKeyCheck {
     try (ExecutorService pool =
         Executors.newFixedThreadPool(threads, Thread.ofPlatform().name("checker-", 0).factory())) {
       try {
-        for (Future<Object> one :
+        for (Future<Object> future :
             pool.invokeAll(Collections.nCopies(threads, Executors.callable(worker)))) {
-          one.get();
+          future.get();
         }
       } catch (InterruptedException e) {
         stopped = true;
@@ -152,48 +152,48 @@ final class ParallelKeyCheck {
   }
 
   /**
-   * Checks one key. If its search times out, passes the result to {@code outOfTime} instead of the
+   * Checks one key. If its search times out, passes the result to {@code onTimeout} instead of the
    * report.
    */
-  private void check(int[] key, Share share, Consumer<KeyResult> outOfTime) {
-    Limits limits = share.limits();
+  private void check(int[] key, KeyBudget budget, Consumer<KeyResult> onTimeout) {
+    Limits limits = budget.limits();
     try {
-      if (key.length * BYTES_AN_OPERATION > limits.memoryBytes()) {
-        report.searched(gaveUp(key, true));
+      if (key.length * BYTES_PER_OPERATION > limits.memoryBytes()) {
+        report.addResult(budgetExceeded(key, true));
       } else {
-        search(key, limits, outOfTime);
+        search(key, limits, onTimeout);
       }
-    } catch (UnsuitableCallException e) {
-      report.unsuitable(e);
-    } catch (BudgetSpentException unused) {
-      report.searched(gaveUp(key, false));
+    } catch (UnsupportedCallException e) {
+      report.addUnsupportedCall(e);
+    } catch (BudgetExceededException unused) {
+      report.addResult(budgetExceeded(key, false));
     } catch (OutOfMemoryError unused) {
       // The budget exceeded the available heap. This key's memory can now be collected.
-      report.searched(gaveUp(key, true));
+      report.addResult(budgetExceeded(key, true));
     }
   }
 
-  private KeyResult gaveUp(int[] key, boolean outOfMemory) {
-    SearchResult result = new SearchResult.GaveUp(outOfMemory, 0, 0, 0);
+  private KeyResult budgetExceeded(int[] key, boolean outOfMemory) {
+    SearchResult result = new SearchResult.BudgetExceeded(outOfMemory, 0, 0, 0);
     return new KeyResult(history.key(key[0]), key.length, result);
   }
 
-  private void search(int[] invocations, Limits limits, Consumer<KeyResult> outOfTime) {
+  private void search(int[] invocations, Limits limits, Consumer<KeyResult> onTimeout) {
     String name = history.key(invocations[0]);
-    Model<?> object =
+    Model<?> model =
         checker.model instanceof Register register
             ? register.in(history, invocations)
             : checker.model;
-    KeyHistory recorded = new KeyHistory(history, object, invocations);
+    KeyHistory recorded = new KeyHistory(history, model, invocations);
     Operations operations;
     try {
       operations = recorded.encode(limits);
-    } catch (BudgetSpentException unused) {
-      outOfTime.accept(gaveUp(invocations, false));
+    } catch (BudgetExceededException unused) {
+      onTimeout.accept(budgetExceeded(invocations, false));
       return;
     }
-    if (operations.hasAnswer()) {
-      report.answered();
+    if (operations.hasCompletedOperation()) {
+      report.markHasResults();
     }
     SearchResult result = Linearization.decide(operations, limits);
     KeyEvidence evidence = new KeyEvidence(recorded);
@@ -201,28 +201,31 @@ final class ParallelKeyCheck {
     switch (result) {
       case SearchResult.Linearizable unused -> {
         Optional<Finding> loss = evidence.ofLoss(limits);
-        report.searched(key);
+        report.addResult(key);
         if (loss.isPresent()) {
           report.lost(loss.get());
           return;
         }
-        report.redelivered(evidence.redeliveries(limits));
+        report.addRedeliveries(evidence.redeliveries(limits));
         if (checker.showsOrder()) {
           Linearization.order(operations, limits)
               .ifPresentOrElse(
-                  order -> report.ordered(name, places(order)), () -> report.orderNotFound(name));
+                  order -> report.ordered(name, positions(order)),
+                  () -> report.orderNotFound(name));
         }
       }
-      case SearchResult.GaveUp gaveUp when gaveUp.outOfMemory() -> report.searched(key);
-      case SearchResult.GaveUp unused -> outOfTime.accept(key);
-      case SearchResult.Blocked(int completion, long unused, long unused2) -> {
+      case SearchResult.BudgetExceeded exceeded when exceeded.outOfMemory() ->
+          report.addResult(key);
+      case SearchResult.BudgetExceeded unused -> onTimeout.accept(key);
+      case SearchResult.NotLinearizable(int completion, long unused, long unused2) -> {
         long rank = rank(invocations);
-        if (report.explains(rank)) {
-          Limits whole = new Limits(deadlineNanos, memoryBytes, checker.clock);
-          report.explained(
-              evidence.ofViolation(operations, completion, whole, report::shrunk), rank);
+        if (report.selectForExplanation(rank)) {
+          Limits overallLimits = new Limits(deadlineNanos, memoryBytes, checker.clock);
+          report.addExplanation(
+              evidence.ofViolation(operations, completion, overallLimits, report::addShrinkStats),
+              rank);
         }
-        report.searched(key); // Record it last: explaining may run out of memory.
+        report.addResult(key); // Record it last: explaining may run out of memory.
       }
     }
   }
@@ -235,7 +238,7 @@ final class ParallelKeyCheck {
     return ((long) invocations.length << Integer.SIZE) + history.place(invocations[0]);
   }
 
-  private int[] places(int[] events) {
+  private int[] positions(int[] events) {
     return Arrays.stream(events).map(history::place).toArray();
   }
 }

@@ -7,31 +7,31 @@ import dev.faultline.checkers.Budget;
  *
  * @param memoryBytes the memory available for checking one part
  * @param heapBytes the maximum heap size
- * @param memoryAnEvent the estimated bytes per event during a check
+ * @param bytesPerEvent the estimated bytes per event during a check
  */
-record PartSizes(long memoryBytes, long heapBytes, int memoryAnEvent) {
+record PartSizes(long memoryBytes, long heapBytes, int bytesPerEvent) {
 
   /** The estimated bytes per event during a check, including headroom. */
-  static final int MEMORY_AN_EVENT = 80;
+  static final int BYTES_PER_EVENT = 80;
 
   /** The minimum bytes per event in columnar storage. */
-  private static final int MIN_MEMORY_AN_EVENT = 32;
+  private static final int MIN_BYTES_PER_EVENT = 32;
 
   /** Returns the limits for {@code budget}, using at most half of the heap. */
   static PartSizes within(Budget budget) {
-    return within(budget.memoryBytes(), Runtime.getRuntime().maxMemory(), MEMORY_AN_EVENT);
+    return within(budget.memoryBytes(), Runtime.getRuntime().maxMemory(), BYTES_PER_EVENT);
   }
 
-  static PartSizes within(long budgetBytes, long heapBytes, int memoryAnEvent) {
-    return new PartSizes(Math.min(budgetBytes, heapBytes / 2), heapBytes, memoryAnEvent);
+  static PartSizes within(long budgetBytes, long heapBytes, int bytesPerEvent) {
+    return new PartSizes(Math.min(budgetBytes, heapBytes / 2), heapBytes, bytesPerEvent);
   }
 
   long maxEvents() {
-    return memoryBytes / memoryAnEvent;
+    return memoryBytes / bytesPerEvent;
   }
 
   /** Returns whether a part with {@code events} events is too large even to load. */
-  boolean isHopeless(long events) {
-    return events * MIN_MEMORY_AN_EVENT > heapBytes;
+  boolean exceedsHeap(long events) {
+    return events * MIN_BYTES_PER_EVENT > heapBytes;
   }
 }

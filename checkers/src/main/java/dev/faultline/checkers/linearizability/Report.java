@@ -1,15 +1,15 @@
 package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.CheckResult;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.objects.NumberRegister;
 import dev.faultline.checkers.linearizability.objects.Register;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import dev.faultline.checkers.linearizability.search.SearchResult;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,7 +35,7 @@ final class Report {
    * The maximum number of violations to shrink and explain. Further violating keys are only
    * counted.
    */
-  private static final int EXPLAINED_KEYS = 5;
+  private static final int MAX_EXPLAINED_KEYS = 5;
 
   private final String checker;
   private final Model<?> model;
@@ -45,22 +45,22 @@ final class Report {
   /**
    * The violations selected for explanation, by rank. A value is empty until its finding is ready.
    */
-  private final TreeMap<Long, Optional<Finding>> explained = new TreeMap<>();
+  private final TreeMap<Long, Optional<Finding>> explanations = new TreeMap<>();
 
   private final List<Finding> losses = new ArrayList<>();
   private int keys;
   private long operations;
-  private boolean answered;
+  private boolean hasResults;
   private long redeliveries;
   private int violations;
   private int unknownKeys;
-  private @Nullable String firstUnknown;
+  private @Nullable String firstUnknownReason;
   private long states;
   private long peakBytes;
-  private int keptOperations;
+  private int retainedOperations;
   private final Map<String, Json> orders = new TreeMap<>();
   private final List<Json> withoutOrder = new ArrayList<>();
-  private @Nullable UnsuitableCallException unsuitable;
+  private @Nullable UnsupportedCallException unsupportedCall;
 
   Report(String checker, Model<?> model, LongSupplier clock) {
     this.checker = checker;
@@ -73,23 +73,23 @@ final class Report {
     return startNanos;
   }
 
-  synchronized void answered() {
-    answered = true;
+  synchronized void markHasResults() {
+    hasResults = true;
   }
 
-  synchronized void searched(KeyResult key) {
+  synchronized void addResult(KeyResult key) {
     keys++;
     operations += key.operations();
     states += key.result().states();
     peakBytes = Math.max(peakBytes, key.result().peakBytes());
     switch (key.result()) {
       case SearchResult.Linearizable unused -> {}
-      case SearchResult.Blocked unused -> violations++;
-      case SearchResult.GaveUp gaveUp -> unread(reason(key, gaveUp));
+      case SearchResult.NotLinearizable unused -> violations++;
+      case SearchResult.BudgetExceeded exceeded -> addUnknown(reason(key, exceeded));
     }
   }
 
-  synchronized void redelivered(long values) {
+  synchronized void addRedeliveries(long values) {
     redeliveries += values;
   }
 
@@ -98,16 +98,16 @@ final class Report {
    * among the lowest so far. A later violation with a lower rank can evict it, so the final
    * selection does not depend on thread scheduling.
    */
-  synchronized boolean explains(long rank) {
-    explained.put(rank, Optional.empty());
-    if (explained.size() > EXPLAINED_KEYS) {
-      explained.remove(explained.lastKey());
+  synchronized boolean selectForExplanation(long rank) {
+    explanations.put(rank, Optional.empty());
+    if (explanations.size() > MAX_EXPLAINED_KEYS) {
+      explanations.remove(explanations.lastKey());
     }
-    return explained.containsKey(rank);
+    return explanations.containsKey(rank);
   }
 
-  synchronized void explained(Finding finding, long rank) {
-    explained.replace(rank, Optional.of(finding));
+  synchronized void addExplanation(Finding finding, long rank) {
+    explanations.replace(rank, Optional.of(finding));
   }
 
   /**
@@ -115,7 +115,7 @@ final class Report {
    * event is earliest.
    */
   synchronized List<Finding> findings() {
-    return Stream.concat(explained.values().stream().flatMap(Optional::stream), losses.stream())
+    return Stream.concat(explanations.values().stream().flatMap(Optional::stream), losses.stream())
         .sorted(
             Comparator.<Finding>comparingInt(finding -> finding.events().size())
                 .thenComparing(finding -> finding.events().getLast()))
@@ -133,7 +133,7 @@ final class Report {
   synchronized void ordered(@Nullable String key, int[] invocations) {
     Json order =
         new Json.Array(
-            Arrays.stream(invocations).mapToObj(place -> Json.of((long) place)).toList());
+            Arrays.stream(invocations).mapToObj(position -> Json.of((long) position)).toList());
     orders.put(key == null ? "" : key, order);
   }
 
@@ -145,21 +145,21 @@ final class Report {
     withoutOrder.add(Json.of(key == null ? "" : key));
   }
 
-  synchronized void shrunk(int kept, long statesOnTheWay) {
-    keptOperations += kept;
-    states += statesOnTheWay;
+  synchronized void addShrinkStats(int retained, long statesExplored) {
+    retainedOperations += retained;
+    states += statesExplored;
   }
 
-  synchronized void unread(String reason) {
+  synchronized void addUnknown(String reason) {
     unknownKeys++;
-    if (firstUnknown == null) {
-      firstUnknown = reason;
+    if (firstUnknownReason == null) {
+      firstUnknownReason = reason;
     }
   }
 
-  synchronized void unsuitable(UnsuitableCallException problem) {
-    if (unsuitable == null || problem.place() < unsuitable.place()) {
-      unsuitable = problem;
+  synchronized void addUnsupportedCall(UnsupportedCallException problem) {
+    if (unsupportedCall == null || problem.position() < unsupportedCall.position()) {
+      unsupportedCall = problem;
     }
   }
 
@@ -169,21 +169,22 @@ final class Report {
           violations == 1
               ? ""
               : String.format(Locale.ROOT, "; %d keys have violations", violations);
-      String besides = unsuitable == null ? "" : "; also, " + unsuitable.getMessage();
-      return result(Verdict.invalid(), findings().getFirst().claim() + others + besides);
+      String unsupportedNote =
+          unsupportedCall == null ? "" : "; also, " + unsupportedCall.getMessage();
+      return result(Verdict.invalid(), findings().getFirst().claim() + others + unsupportedNote);
     }
-    if (unsuitable != null) {
-      String problem = String.valueOf(unsuitable.getMessage());
+    if (unsupportedCall != null) {
+      String problem = String.valueOf(unsupportedCall.getMessage());
       return result(Verdict.unknown(problem), problem);
     }
-    if (firstUnknown != null) {
+    if (firstUnknownReason != null) {
       String others =
           unknownKeys == 1
               ? ""
               : String.format(Locale.ROOT, " (%d keys are undecided)", unknownKeys);
-      return result(Verdict.unknown(firstUnknown + others), firstUnknown + others);
+      return result(Verdict.unknown(firstUnknownReason + others), firstUnknownReason + others);
     }
-    if (!answered) {
+    if (!hasResults) {
       return result(NOTHING_TESTED, NOTHING_TESTED.reason());
     }
     return result(
@@ -191,13 +192,13 @@ final class Report {
         "linearizable as "
             + object()
             + ": "
-            + Counted.of(operations, "operation")
+            + Plurals.of(operations, "operation")
             + " on "
-            + Counted.of(keys, "key")
+            + Plurals.of(keys, "key")
             + (redeliveries == 0
                 ? ""
                 : "; "
-                    + Counted.of(redeliveries, "value")
+                    + Plurals.of(redeliveries, "value")
                     + " redelivered, which the model allows"));
   }
 
@@ -208,7 +209,7 @@ final class Report {
             && !(model instanceof NumberRegister)
         ? model.name()
             + "="
-            + (initial.equals(Register.FOUND) ? "found" : JsonWriter.toString(initial))
+            + (initial.equals(Register.INFERRED) ? "found" : JsonWriter.toString(initial))
         : model.name();
   }
 
@@ -220,7 +221,7 @@ final class Report {
     details.put("statesExplored", Json.of(states));
     details.put("invalidKeys", Json.of(violations));
     details.put("unknownKeys", Json.of(unknownKeys));
-    details.put("keptOperations", Json.of(keptOperations));
+    details.put("keptOperations", Json.of(retainedOperations));
     if (redeliveries > 0) {
       details.put("redeliveries", Json.of(redeliveries));
     }
@@ -240,14 +241,14 @@ final class Report {
         peakBytes);
   }
 
-  private String reason(KeyResult key, SearchResult.GaveUp result) {
+  private String reason(KeyResult key, SearchResult.BudgetExceeded result) {
     return String.format(
         Locale.ROOT,
         "%sthe search ran out of %s after %s and %,d states, having ordered the first %,d of %,d"
             + " operations; give the check more %s, or use fewer operations per key",
         key.key() == null ? "" : key.key() + ": ",
         result.outOfMemory() ? "memory" : "time",
-        Times.span(clock.getAsLong() - startNanos),
+        Times.duration(clock.getAsLong() - startNanos),
         result.states(),
         result.completionsPassed(),
         key.operations(),

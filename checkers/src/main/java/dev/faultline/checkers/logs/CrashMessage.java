@@ -24,12 +24,12 @@ public final class CrashMessage {
    * Why a node exited.
    *
    * @param symptom see {@link ExitCause}
-   * @param formerly the different message that earlier releases took from the same log, if any
+   * @param legacySymptom the different message that earlier releases took from the same log, if any
    */
-  record Crash(String symptom, Optional<String> formerly) {}
+  record Crash(String symptom, Optional<String> legacySymptom) {}
 
   /** A normalized message, and the index of its first line. */
-  private record Found(int line, String message) {}
+  private record Match(int line, String message) {}
 
   private static final String CAUSED_BY = "Caused by: ";
 
@@ -67,7 +67,7 @@ public final class CrashMessage {
       Pattern.compile("(?!runtime[./]|panic\\()(?:\\S*/)?(\\w\\S*\\.\\S+)\\(.*\\)");
 
   /** Absolute paths, addresses and identifiers in hexadecimal, and numbers. */
-  private static final Pattern VARYING =
+  private static final Pattern VARIABLE_PARTS =
       Pattern.compile(
           "(?<![\\w.])/[^\\s:,\"')]+|\\b0x\\p{XDigit}+|\\b(?=[a-f]*\\d)[0-9a-f]{4,}\\b"
               + "|\\b(?=[A-F]*\\d)[0-9A-F]{6,}\\b|\\b\\p{XDigit}{8,}\\b|\\d+");
@@ -117,7 +117,7 @@ public final class CrashMessage {
 
   private static final Pattern LEADING_TIMESTAMP = Pattern.compile("^(?:\\dT|\\dZ|\\P{L})++");
 
-  /** Random identifiers, some of whose groups {@link #VARYING} would take for words. */
+  /** Random identifiers, some of whose groups {@link #VARIABLE_PARTS} would take for words. */
   private static final Pattern UUID =
       Pattern.compile("\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
@@ -156,15 +156,15 @@ public final class CrashMessage {
 
   /** Uses the first that exists of a crash message, a signal, the last line and the exit code. */
   static Crash identify(List<String> lines, long exitCode) {
-    Optional<Found> panic = panicOrFatal(lines);
-    Optional<String> released = panic.map(Found::message).map(ExitCause.MESSAGE::symptom);
+    Optional<Match> panic = panicOrFatal(lines);
+    Optional<String> legacySymptom = panic.map(Match::message).map(ExitCause.MESSAGE::symptom);
     Optional<ExitSignal> signal = ExitSignal.of(exitCode);
     // A program can log why it aborts, but other signals strike without warning.
     boolean isSudden = signal.isPresent() && signal.get() != ExitSignal.ABRT;
     String symptom =
-        lastReport(lines, panic.map(Found::line).orElse(0), isSudden)
+        lastReport(lines, panic.map(Match::line).orElse(0), isSudden)
             .map(ExitCause.MESSAGE::symptom)
-            .or(() -> released)
+            .or(() -> legacySymptom)
             .or(() ->
                 lastLine(lines)
                     .filter(line -> !isSudden && ERROR_WORD.matcher(line).find())
@@ -172,7 +172,7 @@ public final class CrashMessage {
             .or(() -> signal.map(ExitSignal::name).map(ExitCause.SIGNAL::symptom))
             .or(() -> lastLine(lines).map(line -> ExitCause.LAST_LINE.symptom(messageOf(line))))
             .orElse(ExitCause.EXIT_CODE.symptom(Long.toString(exitCode)));
-    return new Crash(symptom, released.filter(former -> !former.equals(symptom)));
+    return new Crash(symptom, legacySymptom.filter(former -> !former.equals(symptom)));
   }
 
   private static Optional<String> lastReport(List<String> lines, int from, boolean isSudden) {
@@ -208,10 +208,10 @@ public final class CrashMessage {
     if (panic.find()
         && !next.isEmpty()
         && ((line.startsWith("thread '") && line.endsWith(":")) || next.startsWith("what():"))) {
-      return Optional.of(groups(panic) + " " + next);
+      return Optional.of(joinGroups(panic) + " " + next);
     }
     Matcher report = ONE_LINE.matcher(line);
-    return report.find() ? Optional.of(groups(report)) : Optional.empty();
+    return report.find() ? Optional.of(joinGroups(report)) : Optional.empty();
   }
 
   /** Returns the Python, Node.js or Java exception with which {@code lines} begin, if they do. */
@@ -260,7 +260,7 @@ public final class CrashMessage {
 
   private static String messageOf(String line) {
     Matcher json = JSON_MESSAGE.matcher(line);
-    String text = json.find() ? groups(json) : MONTH_OR_DAY.matcher(line).replaceAll("#");
+    String text = json.find() ? joinGroups(json) : MONTH_OR_DAY.matcher(line).replaceAll("#");
     return normalize(
         LEADING_TIMESTAMP.matcher(UUID.matcher(text).replaceAll("#")).replaceFirst(""));
   }
@@ -280,7 +280,7 @@ public final class CrashMessage {
         // A wrapper such as CompletionException would use up the length of the message.
         return rootCause(messages.subList(i, messages.size()))
             .map(CrashMessage::normalize)
-            .or(() -> panicOrFatal(List.of(panic)).map(Found::message));
+            .or(() -> panicOrFatal(List.of(panic)).map(Match::message));
       }
     }
     return Optional.empty();
@@ -299,26 +299,26 @@ public final class CrashMessage {
     return lines.stream().filter(line -> !line.startsWith("\t")).toList();
   }
 
-  private static Optional<Found> panicOrFatal(List<String> lines) {
+  private static Optional<Match> panicOrFatal(List<String> lines) {
     for (int i = lines.size() - 1; i >= 0; i--) {
       Matcher panic = PANIC.matcher(lines.get(i));
       if (panic.find()) {
-        String message = groups(panic).replace(" [recovered]", "");
+        String message = joinGroups(panic).replace(" [recovered]", "");
         // All nil dereferences have the same message.
         return Optional.of(
-            new Found(
+            new Match(
                 i,
                 normalize(message)
                     + (message.contains("runtime error")
-                        ? function(lines.subList(i, lines.size()))
+                        ? goFunctionSuffix(lines.subList(i, lines.size()))
                         : "")));
       }
       Matcher fatal = FATAL.matcher(lines.get(i));
       if (lines.size() - i <= MAX_LINES_AFTER_FATAL && fatal.find()) {
-        return Optional.of(new Found(i, normalize(groups(fatal))));
+        return Optional.of(new Match(i, normalize(joinGroups(fatal))));
       }
     }
-    return loggedException(lines).map(cause -> new Found(lines.size(), normalize(cause)));
+    return loggedException(lines).map(cause -> new Match(lines.size(), normalize(cause)));
   }
 
   /**
@@ -342,7 +342,7 @@ public final class CrashMessage {
     return Optional.empty();
   }
 
-  private static String groups(Matcher match) {
+  private static String joinGroups(Matcher match) {
     StringBuilder text = new StringBuilder();
     for (int group = 1; group <= match.groupCount(); group++) {
       if (match.group(group) != null) {
@@ -352,7 +352,7 @@ public final class CrashMessage {
     return text.toString();
   }
 
-  private static String function(List<String> trace) {
+  private static String goFunctionSuffix(List<String> trace) {
     return trace.stream()
         .map(GO_FUNCTION::matcher)
         .filter(Matcher::matches)
@@ -363,7 +363,8 @@ public final class CrashMessage {
 
   /** Also avoids ", but ", which marks the violation of an invariant. */
   private static String normalize(String message) {
-    String text = VARYING.matcher(message).replaceAll("#").replace(", but ", " but ").strip();
+    String text =
+        VARIABLE_PARTS.matcher(message).replaceAll("#").replace(", but ", " but ").strip();
     return text.substring(0, Math.min(text.length(), MAX_LENGTH));
   }
 }

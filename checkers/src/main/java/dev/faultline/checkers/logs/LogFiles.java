@@ -20,7 +20,7 @@ public final class LogFiles {
    *
    * @param glob the pattern for file names, such as {@code *.log}
    */
-  public static List<Path> in(@Nullable Path directory, String glob) throws IOException {
+  public static List<Path> list(@Nullable Path directory, String glob) throws IOException {
     List<Path> paths = new ArrayList<>();
     if (directory != null && Files.isDirectory(directory)) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {

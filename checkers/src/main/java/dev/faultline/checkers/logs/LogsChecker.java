@@ -4,8 +4,8 @@ import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * and panics and stack traces in the nodes' logs as warnings.
  *
  * <p>The simulator stops a node when an invariant is violated, so the history records both as an
- * exit, and both are stored with the kind {@link Trouble#EXITED}.
+ * exit, and both are stored with the kind {@link LogAnomaly#EXITED}.
  */
 public final class LogsChecker implements Checker {
 
@@ -41,7 +41,7 @@ public final class LogsChecker implements Checker {
   public static final String INVARIANT_VIOLATED = "Invariant violated";
 
   /** The kinds of finding. For the first two, {@link About#which} is the node's reason. */
-  public enum Trouble implements Finding.Kind {
+  public enum LogAnomaly implements Finding.Kind {
     /** A node exited unexpectedly. The reason may be the name of a violated invariant. */
     EXITED("exited unasked", "Node crashed"),
     /** A node answered a request with an exception that indicates a bug in the node. */
@@ -52,7 +52,7 @@ public final class LogsChecker implements Checker {
     private final String word;
     private final String title;
 
-    Trouble(String word, String title) {
+    LogAnomaly(String word, String title) {
       this.word = word;
       this.title = title;
     }
@@ -68,7 +68,7 @@ public final class LogsChecker implements Checker {
     }
   }
 
-  private static final int LAST_LINES = 20;
+  private static final int TAIL_LINES = 20;
 
   /** Older histories mark an invariant violation only by the form of the reason. */
   private static final Pattern INVARIANT_REASON =
@@ -88,16 +88,16 @@ public final class LogsChecker implements Checker {
         FaultWindows.of(recording.history()).phases().stream()
             .filter(phase -> phase.name().equals(Phase.EXITED))
             .toList();
-    exited.forEach(phase -> findings.add(exited(phase, logs)));
+    exited.forEach(phase -> findings.add(exitFinding(phase, logs)));
     int exits = findings.size();
     int errors = 0;
     Verdict verdict = exits > 0 ? Verdict.invalid() : Verdict.valid();
     if (logs != null) {
       try {
-        findings.addAll(InternalErrors.in(recording.history(), logs));
+        findings.addAll(InternalErrors.find(recording.history(), logs));
         errors = findings.size() - exits;
         verdict = errors > 0 ? Verdict.invalid() : verdict;
-        addAlarms(logs, findings);
+        addLoggedErrors(logs, findings);
       } catch (IOException e) {
         verdict = verdict.and(Verdict.unknown("the logs in " + logs + " cannot be read: " + e));
       }
@@ -130,17 +130,17 @@ public final class LogsChecker implements Checker {
     }
     return alarms == 0
         ? "no panics or stack traces in the logs"
-        : Counted.of(alarms, "distinct error") + " in the logs";
+        : Plurals.of(alarms, "distinct error") + " in the logs";
   }
 
-  private static void addAlarms(Path logs, List<Finding> findings) throws IOException {
-    for (NodeAlarms node : NodeAlarms.all(logs)) {
-      for (NodeAlarms.AlarmGroup group : node.alarms()) {
+  private static void addLoggedErrors(Path logs, List<Finding> findings) throws IOException {
+    for (NodeLogScanner node : NodeLogScanner.forAllNodes(logs)) {
+      for (NodeLogScanner.ErrorGroup group : node.errorGroups()) {
         findings.add(
             new Finding(
                 Finding.Severity.WARNING,
-                Trouble.ALARM,
-                Trouble.ALARM.headline(group.claim()),
+                LogAnomaly.ALARM,
+                LogAnomaly.ALARM.headline(group.claim()),
                 null,
                 List.of(),
                 group.lines()));
@@ -149,11 +149,11 @@ public final class LogsChecker implements Checker {
   }
 
   private static boolean isInvariantViolation(Phase exit) {
-    return exit.value().members().get(Phase.ABOUT) instanceof Json.Obj
+    return exit.value().members().get(Phase.SUBJECT) instanceof Json.Obj
         || INVARIANT_REASON.matcher(Members.text(exit.value(), "reason")).matches();
   }
 
-  private static Finding exited(Phase phase, @Nullable Path logs) {
+  private static Finding exitFinding(Phase phase, @Nullable Path logs) {
     String recorded = Members.text(phase.value(), "node");
     String node = recorded.isEmpty() ? "?" : recorded;
     Json code = phase.value().members().getOrDefault("code", Json.of("unknown"));
@@ -168,38 +168,41 @@ public final class LogsChecker implements Checker {
           about
               .withWhich(crash.symptom())
               .withFormerly(
-                  crash.formerly().map(former -> Trouble.EXITED.word() + ": " + former).orElse(""));
+                  crash
+                      .legacySymptom()
+                      .map(former -> LogAnomaly.EXITED.word() + ": " + former)
+                      .orElse(""));
       if (ExitCause.of(crash.symptom()) != ExitCause.EXIT_CODE) {
         reason = crash.symptom() + (reason.isEmpty() ? "" : "; " + reason);
       }
     }
     // The node that detects an invariant violation need not have caused it, so it is not named.
-    boolean hasDetails = phase.value().members().get(Phase.ABOUT) instanceof Json.Obj;
+    boolean hasDetails = phase.value().members().get(Phase.SUBJECT) instanceof Json.Obj;
     String claim =
         isInvariantViolation(phase)
             ? "%s: %s (at %s)"
-                .formatted(INVARIANT_VIOLATED, reason, Times.moment(phase.timeNanos()))
-            : Trouble.EXITED.headline(
+                .formatted(INVARIANT_VIOLATED, reason, Times.instant(phase.timeNanos()))
+            : LogAnomaly.EXITED.headline(
                 "%s exited unexpectedly at %s with exit code %s%s"
                     .formatted(
                         node,
-                        Times.moment(phase.timeNanos()),
-                        code instanceof Json.Text(String word) ? word : JsonWriter.toString(code),
+                        Times.instant(phase.timeNanos()),
+                        code instanceof Json.Text(String text) ? text : JsonWriter.toString(code),
                         reason.isEmpty() ? "" : ": " + reason));
     return new Finding(
             Finding.Severity.VIOLATION,
-            Trouble.EXITED,
+            LogAnomaly.EXITED,
             claim,
             null,
             List.of(phase.event()),
             lastLines(logs, node))
-        .with(hasDetails ? About.of(Members.member(phase.value(), Phase.ABOUT)) : about)
+        .with(hasDetails ? About.of(Members.member(phase.value(), Phase.SUBJECT)) : about)
         .withImpossibleEvent(phase.event());
   }
 
   private static List<Path> logsOf(@Nullable Path logs, String node) {
     try {
-      return LogFiles.in(logs == null ? null : logs.resolve(node), "*.log");
+      return LogFiles.list(logs == null ? null : logs.resolve(node), "*.log");
     } catch (IOException unused) {
       return List.of(); // The search for alarms reports unreadable logs.
     }
@@ -210,7 +213,7 @@ public final class LogsChecker implements Checker {
       return List.of();
     }
     try {
-      return new NodeAlarms(logs, node).lastLines(LAST_LINES);
+      return new NodeLogScanner(logs, node).lastLines(TAIL_LINES);
     } catch (IOException e) {
       return List.of("the node's log cannot be read: " + e);
     }
@@ -230,11 +233,11 @@ public final class LogsChecker implements Checker {
      * The maximum number of distinct errors. A run may have thousands, but the first few are
      * enough.
      */
-    private static final int MOST = 10;
+    private static final int MAX_ERRORS = 10;
 
-    private static final int LONGEST_TEXT = 200;
+    private static final int MAX_TEXT_LENGTH = 200;
 
-    private static final Pattern MISTAKE =
+    private static final Pattern PROGRAMMING_ERROR =
         Pattern.compile(
             "java\\.(lang|util)\\.(IllegalState|NullPointer|ClassCast|Arithmetic|NoSuchElement"
                 + "|(Array|String)?IndexOutOfBounds|NegativeArraySize|ConcurrentModification)"
@@ -252,57 +255,61 @@ public final class LogsChecker implements Checker {
                 + "|time)",
             Pattern.CASE_INSENSITIVE);
 
-    private record Kind(String node, String text) {}
+    private record NodeError(String node, String text) {}
 
     private InternalErrors() {}
 
-    static List<Finding> in(History history, Path logs) throws IOException {
-      Map<Kind, Integer> first = new LinkedHashMap<>();
+    static List<Finding> find(History history, Path logs) throws IOException {
+      Map<NodeError, Integer> firstEvents = new LinkedHashMap<>();
       Map<String, Integer> damagedAt = new LinkedHashMap<>(); // Failing on damaged data is allowed.
       FaultWindows.of(history).phases().stream()
           .filter(phase -> phase.name().equals(Phase.CORRUPTED))
           .forEach(
               phase -> damagedAt.putIfAbsent(Members.text(phase.value(), "node"), phase.event()));
-      for (int i = 0; i < history.size() && first.size() < MOST; i++) {
+      for (int i = 0; i < history.size() && firstEvents.size() < MAX_ERRORS; i++) {
         OperationError error = history.type(i) == EventType.INVOKE ? null : history.error(i);
         String node = history.node(i);
         if (error != null && node != null && i < damagedAt.getOrDefault(node, Integer.MAX_VALUE)) {
           int event = i;
-          mistake(error.message())
-              .ifPresent(text -> first.putIfAbsent(new Kind(node, text), event));
+          programmingError(error.message())
+              .ifPresent(text -> firstEvents.putIfAbsent(new NodeError(node, text), event));
         }
       }
       List<Finding> findings = new ArrayList<>();
-      for (Map.Entry<Kind, Integer> entry : first.entrySet()) {
-        Kind kind = entry.getKey();
-        List<String> lines = new NodeAlarms(logs, kind.node()).around(kind.text());
+      for (Map.Entry<NodeError, Integer> entry : firstEvents.entrySet()) {
+        NodeError nodeError = entry.getKey();
+        List<String> lines =
+            new NodeLogScanner(logs, nodeError.node()).findWithStackTrace(nodeError.text());
         if (!lines.isEmpty()) {
           String claim =
               "%s failed a request at %s with %s"
                   .formatted(
-                      kind.node(), Times.moment(history.timeNanos(entry.getValue())), kind.text());
+                      nodeError.node(),
+                      Times.instant(history.timeNanos(entry.getValue())),
+                      nodeError.text());
           findings.add(
               new Finding(
                       Finding.Severity.VIOLATION,
-                      Trouble.INTERNAL_ERROR,
-                      Trouble.INTERNAL_ERROR.headline(claim),
+                      LogAnomaly.INTERNAL_ERROR,
+                      LogAnomaly.INTERNAL_ERROR.headline(claim),
                       history.key(entry.getValue()),
                       List.of(entry.getValue()),
                       lines)
-                  .with(About.NOTHING.withWhich(kind.text()).withNodes(kind.node()))
+                  .with(About.NOTHING.withWhich(nodeError.text()).withNodes(nodeError.node()))
                   .withImpossibleEvent(entry.getValue()));
         }
       }
       return findings;
     }
 
-    private static Optional<String> mistake(String message) {
-      Matcher matcher = MISTAKE.matcher(message);
+    private static Optional<String> programmingError(String message) {
+      Matcher matcher = PROGRAMMING_ERROR.matcher(message);
       return matcher.find() && !REFUSAL.matcher(message).find()
           ? Optional.of(
               message
                   .substring(
-                      matcher.start(), Math.min(message.length(), matcher.start() + LONGEST_TEXT))
+                      matcher.start(),
+                      Math.min(message.length(), matcher.start() + MAX_TEXT_LENGTH))
                   .lines()
                   .findFirst()
                   .orElseThrow())

@@ -16,8 +16,8 @@ public final class ShutdownMark {
 
   /** Marks the current end of every log in the node directories below {@code logDirectory}. */
   public static void write(Path logDirectory) throws IOException {
-    for (Path node : LogFiles.in(logDirectory, "*")) {
-      for (Path log : LogFiles.in(node, "*.log")) {
+    for (Path node : LogFiles.list(logDirectory, "*")) {
+      for (Path log : LogFiles.list(node, "*.log")) {
         Files.writeString(markOf(log), Files.size(log) + "\n");
       }
     }

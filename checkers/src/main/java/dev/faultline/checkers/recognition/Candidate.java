@@ -25,7 +25,7 @@ public sealed interface Candidate {
    *
    * @param checker the checker for the whole history
    */
-  record Special(Checker checker, String reason) implements Candidate {
+  record WithChecker(Checker checker, String reason) implements Candidate {
 
     @Override
     public String name() {

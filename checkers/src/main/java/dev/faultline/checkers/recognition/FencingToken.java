@@ -25,28 +25,28 @@ public final class FencingToken {
   private FencingToken() {}
 
   /**
-   * Returns the number in {@code answer}, which need not be an integer. Returns null if there is
+   * Returns the number in {@code result}, which need not be an integer. Returns null if there is
    * none, or if there are several and none is named as a token.
    */
-  public static @Nullable Json in(Json answer) {
-    return switch (answer) {
-      case Json.Int unused -> answer;
-      case Json.Real unused -> answer;
-      case Json.Decimal unused -> answer;
+  public static @Nullable Json extract(Json result) {
+    return switch (result) {
+      case Json.Int unused -> result;
+      case Json.Real unused -> result;
+      case Json.Decimal unused -> result;
       case Json.Text(String text) when NUMBER.matcher(text).matches() -> Json.decimal(text.strip());
-      case Json.Obj(Map<String, Json> members) -> member(members);
-      case Json.Array(List<Json> values) when values.size() == 1 -> in(values.getFirst());
+      case Json.Obj(Map<String, Json> members) -> extractFromMembers(members);
+      case Json.Array(List<Json> values) when values.size() == 1 -> extract(values.getFirst());
       default -> null;
     };
   }
 
-  private static @Nullable Json member(Map<String, Json> members) {
+  private static @Nullable Json extractFromMembers(Map<String, Json> members) {
     for (Map.Entry<String, Json> member : members.entrySet()) {
       String name = SEPARATORS.matcher(member.getKey()).replaceAll("").toLowerCase(Locale.ROOT);
       if (NAMES.contains(name)) {
-        return in(member.getValue());
+        return extract(member.getValue());
       }
     }
-    return members.size() == 1 ? in(members.values().iterator().next()) : null;
+    return members.size() == 1 ? extract(members.values().iterator().next()) : null;
   }
 }

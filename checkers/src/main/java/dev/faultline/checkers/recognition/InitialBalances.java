@@ -20,22 +20,22 @@ import org.jspecify.annotations.Nullable;
 final class InitialBalances {
 
   /** The default total of Jepsen's bank test. */
-  static final long USUAL_TOTAL = 100;
+  static final long JEPSEN_DEFAULT_TOTAL = 100;
 
   private final Map<String, Long> received = new HashMap<>();
-  private final Map<String, Long> given = new HashMap<>();
+  private final Map<String, Long> sent = new HashMap<>();
   private int reads;
-  private boolean moved;
-  private boolean readFirst;
-  private @Nullable Map<String, Long> seen;
+  private boolean sawTransfer;
+  private boolean readBeforeTransfers;
+  private @Nullable Map<String, Long> readBalances;
 
-  void transfers(Json value) {
-    moved = true;
+  void recordTransfer(Json value) {
+    sawTransfer = true;
     if (reads < 2
         && value instanceof Json.Obj(Map<String, Json> members)
         && members.get("amount") instanceof Json.Int(long amount)) {
       received.merge(account(members.get("to")), amount, Long::sum);
-      given.merge(account(members.get("from")), amount, Long::sum);
+      sent.merge(account(members.get("from")), amount, Long::sum);
     }
   }
 
@@ -45,13 +45,16 @@ final class InitialBalances {
         : name == null ? "" : JsonWriter.toString(name);
   }
 
-  void read(Json value) {
+  void recordRead(Json value) {
     reads++;
-    readFirst |= !moved;
-    seen = reads == 1 && value instanceof Json.Obj(Map<String, Json> members) ? of(members) : null;
+    readBeforeTransfers |= !sawTransfer;
+    readBalances =
+        reads == 1 && value instanceof Json.Obj(Map<String, Json> members)
+            ? parseBalances(members)
+            : null;
   }
 
-  private static @Nullable Map<String, Long> of(Map<String, Json> members) {
+  private static @Nullable Map<String, Long> parseBalances(Map<String, Json> members) {
     Map<String, Long> balances = new HashMap<>();
     for (Map.Entry<String, Json> account : members.entrySet()) {
       if (!(account.getValue() instanceof Json.Int(long balance))) {
@@ -63,17 +66,21 @@ final class InitialBalances {
   }
 
   /** Returns whether there is a single read that none of the usual initial states can explain. */
-  boolean beganOddly() {
-    if (seen == null || readFirst || seen.isEmpty() || !areNumbered(seen.keySet())) {
+  boolean hasUnexplainedRead() {
+    if (readBalances == null
+        || readBeforeTransfers
+        || readBalances.isEmpty()
+        || !areNumbered(readBalances.keySet())) {
       return false;
     }
-    long total = seen.values().stream().mapToLong(Long::longValue).sum();
-    int accounts = seen.size();
+    long total = readBalances.values().stream().mapToLong(Long::longValue).sum();
+    int accounts = readBalances.size();
     boolean wasEven = total % accounts == 0 && explains(account -> total / accounts);
-    return total != USUAL_TOTAL
+    return total != JEPSEN_DEFAULT_TOTAL
         && !wasEven
-        && seen.keySet().stream()
-            .noneMatch(rich -> explains(account -> account.equals(rich) ? total : 0));
+        && readBalances.keySet().stream()
+            .noneMatch(
+                fundedAccount -> explains(account -> account.equals(fundedAccount) ? total : 0));
   }
 
   private static boolean areNumbered(Set<String> accounts) {
@@ -83,17 +90,17 @@ final class InitialBalances {
   }
 
   /**
-   * Returns whether the transfers could lead from the initial balances {@code beginning} to the
-   * balances that were read.
+   * Returns whether the transfers could lead from the initial balances {@code initialBalance} to
+   * the balances that were read.
    */
-  private boolean explains(ToLongFunction<String> beginning) {
-    return seen != null
-        && seen.entrySet().stream()
+  private boolean explains(ToLongFunction<String> initialBalance) {
+    return readBalances != null
+        && readBalances.entrySet().stream()
             .allMatch(account -> {
               String name = account.getKey();
-              long change = account.getValue() - beginning.applyAsLong(name);
+              long change = account.getValue() - initialBalance.applyAsLong(name);
               return change <= received.getOrDefault(name, 0L)
-                  && -change <= given.getOrDefault(name, 0L);
+                  && -change <= sent.getOrDefault(name, 0L);
             });
   }
 }

@@ -25,75 +25,77 @@ final class InitialValue {
   private final Set<Object> written = new HashSet<>();
 
   /** The non-empty values that were read from registers before their first write. */
-  private final Map<Object, Json> found = new HashMap<>();
+  private final Map<Object, Json> readBeforeWrite = new HashMap<>();
 
-  private @Nullable Json observed;
-  private @Nullable Json possible;
-  private boolean contradicts;
+  private @Nullable Json confirmedEmptyValue;
+  private @Nullable Json possibleEmptyValue;
+  private boolean hasConflictingReads;
   private boolean nullWasRead;
-  private @Nullable Object last;
+  private @Nullable Object lastWritten;
 
-  void changes(Object register) {
-    if (observed == null && !register.equals(last) && written.size() < MAX_REGISTERS) {
-      last = register;
+  void recordWrite(Object register) {
+    if (confirmedEmptyValue == null
+        && !register.equals(lastWritten)
+        && written.size() < MAX_REGISTERS) {
+      lastWritten = register;
       written.add(register);
     }
   }
 
-  void read(Object register, Json value) {
-    if (observed != null) {
+  void recordRead(Object register, Json value) {
+    if (confirmedEmptyValue != null) {
       return;
     }
-    boolean standsForNothing = standsForNothing(value);
+    boolean isEmptyValue = isEmptyValue(value);
     if (written.size() < MAX_REGISTERS && !written.contains(register)) {
-      if (standsForNothing) {
-        observed = value;
+      if (isEmptyValue) {
+        confirmedEmptyValue = value;
       } else {
-        Json before = found.putIfAbsent(register, value);
-        contradicts |= before != null && !before.equals(value);
+        Json before = readBeforeWrite.putIfAbsent(register, value);
+        hasConflictingReads |= before != null && !before.equals(value);
       }
     }
     nullWasRead |= value instanceof Json.Null;
-    if (standsForNothing && possible == null) {
-      possible = value;
+    if (isEmptyValue && possibleEmptyValue == null) {
+      possibleEmptyValue = value;
     }
   }
 
   /** Returns the possible initial values, most likely first. */
   List<Json> values() {
-    Set<Json> different = new HashSet<>(found.values());
-    return observed == null
-            && !contradicts
+    Set<Json> different = new HashSet<>(readBeforeWrite.values());
+    return confirmedEmptyValue == null
+            && !hasConflictingReads
             && different.size() == 1
             && !written.isEmpty()
             && !nullWasRead
         ? List.of(Json.NULL, different.iterator().next())
-        : valuesForNothing();
+        : emptyValues();
   }
 
   /**
    * Returns only the possible initial values that are null or empty, for models that allow no
    * others.
    */
-  List<Json> valuesForNothing() {
-    if (observed != null) {
-      return List.of(observed);
+  List<Json> emptyValues() {
+    if (confirmedEmptyValue != null) {
+      return List.of(confirmedEmptyValue);
     }
-    boolean several = contradicts || new HashSet<>(found.values()).size() > 1;
-    return several || nullWasRead || possible == null
+    boolean several = hasConflictingReads || new HashSet<>(readBeforeWrite.values()).size() > 1;
+    return several || nullWasRead || possibleEmptyValue == null
         ? List.of(Json.NULL)
-        : List.of(Json.NULL, possible);
+        : List.of(Json.NULL, possibleEmptyValue);
   }
 
   /**
    * Returns whether each register may have had its own initial value, which its first read
    * returned. An empty register indicates a new database, and rules this out.
    */
-  boolean maySeveralBe() {
-    return observed == null && !contradicts && found.size() > 1;
+  boolean mayDifferPerRegister() {
+    return confirmedEmptyValue == null && !hasConflictingReads && readBeforeWrite.size() > 1;
   }
 
-  static boolean standsForNothing(Json value) {
+  static boolean isEmptyValue(Json value) {
     return switch (value) {
       case Json.Null unused -> true;
       case Json.Int(long number) -> number == 0;

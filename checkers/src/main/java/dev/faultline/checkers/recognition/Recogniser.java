@@ -4,7 +4,7 @@ import static dev.faultline.checkers.recognition.ValueForm.EMPTY;
 import static dev.faultline.checkers.recognition.ValueForm.INTEGER;
 import static dev.faultline.checkers.recognition.ValueForm.LIST;
 import static dev.faultline.checkers.recognition.ValueForm.MAP;
-import static dev.faultline.checkers.recognition.ValueForm.NOTHING;
+import static dev.faultline.checkers.recognition.ValueForm.NULL;
 import static dev.faultline.checkers.recognition.ValueForm.TEXT;
 import static dev.faultline.checkers.recognition.ValueForm.TRANSACTION;
 import static dev.faultline.checkers.recognition.ValueForm.TRANSFER;
@@ -15,7 +15,7 @@ import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.coordination.ElectionChecker;
 import dev.faultline.checkers.coordination.FencingChecker;
 import dev.faultline.checkers.coordination.LockChecker;
-import dev.faultline.checkers.coordination.Vocabulary;
+import dev.faultline.checkers.coordination.LockFunctions;
 import dev.faultline.checkers.eventual.EventualChecker;
 import dev.faultline.checkers.history.EtcdRecord;
 import dev.faultline.checkers.history.Event;
@@ -27,8 +27,8 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.kafka.KafkaChecker;
 import dev.faultline.checkers.recognition.Candidate.Linearizable;
-import dev.faultline.checkers.recognition.Candidate.Special;
 import dev.faultline.checkers.recognition.Candidate.Transactional;
+import dev.faultline.checkers.recognition.Candidate.WithChecker;
 import dev.faultline.checkers.revisions.RevisionChecker;
 import dev.faultline.checkers.transactions.Workload;
 import java.time.Duration;
@@ -60,7 +60,7 @@ public final class Recogniser {
       EnumSet.of(VERSIONED, UNVERSIONED, EMPTY, LIST, MAP);
 
   /** The shapes that a read of a versioned register can return. */
-  private static final Set<ValueForm> VERSIONS = EnumSet.of(VERSIONED, UNVERSIONED, NOTHING);
+  private static final Set<ValueForm> VERSIONS = EnumSet.of(VERSIONED, UNVERSIONED, NULL);
 
   private static final Candidate UNORDERED =
       new Linearizable("unordered-queue", "values are delivered in any order, and none is lost");
@@ -84,7 +84,7 @@ public final class Recogniser {
           new Linearizable("semaphore", "several holders, and any client may release"),
           new Linearizable("mutex", "one holder, and any client may release"));
 
-  private static final Set<String> CHANGES = Set.of("write", "cas", "delete");
+  private static final Set<String> WRITE_FUNCTIONS = Set.of("write", "cas", "delete");
 
   private static final String[] ETCD_STEPS =
       Stream.concat(
@@ -93,7 +93,7 @@ public final class Recogniser {
           .toArray(String[]::new);
 
   /** The functions of a watch workload. */
-  private static final List<String> WATCHED =
+  private static final List<String> WATCH_FUNCTIONS =
       List.of(
           "write",
           "watch",
@@ -111,23 +111,23 @@ public final class Recogniser {
   /** The function names as they appear in the history. */
   private final SortedSet<String> functions = new TreeSet<>();
 
-  private record KnownFunction(String usual, ValueForm.FunctionSignature shape) {}
+  private record KnownFunction(String canonicalName, ValueForm.FunctionSignature shape) {}
 
   /** The same functions, for lookup by their names in the history. */
-  private final Map<String, KnownFunction> known = new HashMap<>();
+  private final Map<String, KnownFunction> functionsByName = new HashMap<>();
 
   /** The shapes of the values written to registers. */
-  private final Set<ValueForm> written = EnumSet.noneOf(ValueForm.class);
+  private final Set<ValueForm> writtenForms = EnumSet.noneOf(ValueForm.class);
 
   /** The shapes of the results of reads, after removing an object with a single member. */
   private final Set<ValueForm> unwrappedReads = EnumSet.noneOf(ValueForm.class);
 
   private boolean sendsOrPolls;
-  private final MicroOperationNames words = new MicroOperationNames();
+  private final MicroOperationNames microOperations = new MicroOperationNames();
   private final InitialValue initial = new InitialValue();
-  private final EarlierData earlierData = new EarlierData();
+  private final PreexistingData preexistingData = new PreexistingData();
   private final InitialBalances balances = new InitialBalances();
-  private final AnswersOfAdditions sums = new AnswersOfAdditions();
+  private final CounterAddResults addResults = new CounterAddResults();
 
   public static Recognition recognise(History history) {
     if (!history.hasRealTimeOrder()) {
@@ -139,14 +139,14 @@ public final class Recogniser {
   /** Returns the kind of transactions in {@code history}, or empty if it has other operations. */
   public static Optional<Workload> workloadOf(History history) {
     Recogniser recogniser = of(history);
-    MicroOperationNames words = recogniser.words;
+    MicroOperationNames microOperations = recogniser.microOperations;
     if (!recogniser.hasOnlyTransactions()) {
       return Optional.empty();
     }
-    if (words.areAmong("r", "append") && !words.readValues()) {
+    if (microOperations.areAmong("r", "append") && !microOperations.hasNonListReads()) {
       return Optional.of(Workload.APPEND);
     }
-    return words.areOfRegisters() ? Optional.of(Workload.WR) : Optional.empty();
+    return microOperations.areRegisterOperations() ? Optional.of(Workload.WR) : Optional.empty();
   }
 
   private static Recogniser of(History history) {
@@ -155,7 +155,8 @@ public final class Recogniser {
       if (history.process(i) != Event.NEMESIS) {
         // A completion need not repeat the key.
         int invocation = history.type(i) == EventType.INVOKE ? i : history.counterpart(i);
-        recogniser.see(history.type(i), history.f(i), history.key(invocation), history.value(i));
+        recogniser.observe(
+            history.type(i), history.f(i), history.key(invocation), history.value(i));
       }
     }
     return recogniser;
@@ -164,75 +165,78 @@ public final class Recogniser {
   /**
    * Records the next client event.
    *
-   * @param called the event's function
+   * @param functionName the event's function
    * @param key the operation's key, or null
-   * @param reported the argument or result
+   * @param rawValue the argument or result
    */
-  public void see(EventType type, String called, @Nullable String key, Json reported) {
+  public void observe(EventType type, String functionName, @Nullable String key, Json rawValue) {
     if (type != EventType.INVOKE && type != EventType.OK) {
       return;
     }
-    KnownFunction function = known.get(called);
+    KnownFunction function = functionsByName.get(functionName);
     if (function == null) {
-      function = addFunction(called);
+      function = addFunction(functionName);
     }
-    String f = function.usual();
+    String f = function.canonicalName();
     Json value =
         type == EventType.INVOKE && f.equals("add")
-            ? Synonyms.argument(called, reported)
-            : reported;
+            ? Synonyms.argument(functionName, rawValue)
+            : rawValue;
     ValueForm.FunctionSignature shape = function.shape();
     ValueForm form = ValueForm.of(value);
-    boolean answers = type == EventType.OK;
-    (answers ? shape.answers : shape.arguments).add(form);
+    boolean isResult = type == EventType.OK;
+    (isResult ? shape.results : shape.arguments).add(form);
     if (f.equals("add")) {
-      if (answers) {
-        sums.answered(value);
+      if (isResult) {
+        addResults.recordResult(value);
       } else {
-        sums.asked(value, reported);
+        addResults.recordInvocation(value, rawValue);
       }
     }
     if (form != TRANSACTION) {
-      earlierData.see(answers, f, key == null ? "" : key, value);
+      preexistingData.observe(isResult, f, key == null ? "" : key, value);
     }
     sendsOrPolls |= KafkaChecker.sendsOrPolls(f, value);
-    if (answers && f.equals("acquire") && FencingToken.in(value) != null) {
-      shape.answers.add(INTEGER);
+    if (isResult && f.equals("acquire") && FencingToken.extract(value) != null) {
+      shape.results.add(INTEGER);
     }
     if (form == TRANSACTION) {
-      words.see(value, answers, initial);
-    } else if (form == TRANSFER && !answers) {
-      balances.transfers(value);
-    } else if (answers && f.equals("read")) {
-      initial.read(key == null ? "" : key, value);
+      microOperations.observe(value, isResult, initial);
+    } else if (form == TRANSFER && !isResult) {
+      balances.recordTransfer(value);
+    } else if (isResult && f.equals("read")) {
+      initial.recordRead(key == null ? "" : key, value);
       unwrappedReads.add(form == MAP ? ValueForm.of(StructuredValues.unwrapped(value)) : form);
       if (form == MAP) {
-        balances.read(value);
+        balances.recordRead(value);
       }
-    } else if (!answers && CHANGES.contains(f)) {
-      initial.changes(key == null ? "" : key);
-      written.add(f.equals("cas") ? ValueForm.ofLast(value) : form);
+    } else if (!isResult && WRITE_FUNCTIONS.contains(f)) {
+      initial.recordWrite(key == null ? "" : key);
+      writtenForms.add(f.equals("cas") ? ValueForm.ofLast(value) : form);
     }
   }
 
-  private KnownFunction addFunction(String called) {
-    String usual = Synonyms.usual(called);
+  private KnownFunction addFunction(String functionName) {
+    String canonicalName = Synonyms.canonical(functionName);
     KnownFunction function =
         new KnownFunction(
-            usual, shapes.computeIfAbsent(usual, unused -> new ValueForm.FunctionSignature()));
-    functions.add(called);
-    known.put(called, function);
+            canonicalName,
+            shapes.computeIfAbsent(canonicalName, unused -> new ValueForm.FunctionSignature()));
+    functions.add(functionName);
+    functionsByName.put(functionName, function);
     return function;
   }
 
   /** Returns the models that fit the events seen so far. */
   public Recognition recognition() {
     boolean isComplete =
-        !calls("read", "write", "cas", "delete") || !readsRows() || returnsVersions(shape("write"));
+        !callsOnly("read", "write", "cas", "delete")
+            || !readsRows()
+            || returnsVersions(shape("write"));
     List<Candidate> candidates = candidates();
-    if (earlierData.mayContradict(candidates)) {
+    if (preexistingData.mayContradict(candidates)) {
       isComplete = false;
-      candidates = candidates.stream().map(EarlierData::initiallyEmpty).toList();
+      candidates = candidates.stream().map(PreexistingData::initiallyEmpty).toList();
     }
     return new Recognition(candidates, new TreeSet<>(functions), isComplete);
   }
@@ -241,69 +245,72 @@ public final class Recogniser {
     if (shapes.isEmpty()) {
       return List.of();
     }
-    if (shapes.containsKey("watch") && WATCHED.containsAll(shapes.keySet())) {
+    if (shapes.containsKey("watch") && WATCH_FUNCTIONS.containsAll(shapes.keySet())) {
       return List.of(
-          new Special(new RevisionChecker(), "watches report changes from a given revision"));
+          new WithChecker(new RevisionChecker(), "watches report changes from a given revision"));
     }
-    if (sendsOrPolls && KafkaChecker.knows(functions)) {
-      return List.of(new Special(KafkaChecker.usual(), "messages are sent to logs and polled"));
-    }
-    if (calls("broadcast", "read", "topology") && !calls("read")) {
+    if (sendsOrPolls && KafkaChecker.supports(functions)) {
       return List.of(
-          new Special(
-              new EventualChecker("broadcast", EventualChecker.USUAL_SETTLING),
+          new WithChecker(KafkaChecker.withDefaults(), "messages are sent to logs and polled"));
+    }
+    if (callsOnly("broadcast", "read", "topology") && !callsOnly("read")) {
+      return List.of(
+          new WithChecker(
+              new EventualChecker("broadcast", EventualChecker.DEFAULT_CONVERGENCE_TIME),
               "every node eventually has every message"));
     }
     if (hasOnlyTransactions()) {
       return transactions();
     }
-    if (calls("read", "transfer") && !shape("transfer").arguments.isEmpty()) {
+    if (callsOnly("read", "transfer") && !shape("transfer").arguments.isEmpty()) {
       return bank();
     }
-    if (shapes.containsKey(Vocabulary.GRANT)) {
-      return leased();
+    if (shapes.containsKey(LockFunctions.GRANT)) {
+      return leaseCandidates();
     }
     if (Set.of("get", "put", "append").containsAll(functions)
         && !functions.equals(Set.of("get"))
         && !shape("write").takesAny(EnumSet.complementOf(EnumSet.of(TEXT)))) {
       // The model ignores the results of appends, so the history needs other results to check.
-      if (shape("read").answers.isEmpty()
-          && shape("append").answersAny(EnumSet.of(INTEGER, MAP, VERSIONED, LIST))) {
+      if (shape("read").results.isEmpty()
+          && shape("append").returnsAny(EnumSet.of(INTEGER, MAP, VERSIONED, LIST))) {
         return List.of();
       }
-      return one("append-kv", "get, put and append of strings");
+      return singleCandidate("append-kv", "get, put and append of strings");
     }
-    if (calls("read", "write", "cas", "delete")) {
+    if (callsOnly("read", "write", "cas", "delete")) {
       return registers();
     }
-    if (calls("read", "write", "cas", "delete", "add")
+    if (callsOnly("read", "write", "cas", "delete", "add")
         && (shapes.containsKey("write") || shapes.containsKey("cas"))
         && !shape("add").takesAny(EnumSet.complementOf(EnumSet.of(INTEGER)))
-        && !shape("read").answersAny(COMPOUND)) {
-      return sums.candidates("number-register", "a register that is also used as a counter");
+        && !shape("read").returnsAny(COMPOUND)) {
+      return addResults.candidates("number-register", "a register that is also used as a counter");
     }
-    if (calls("add", "remove", "delete", "contains", "read", "add-and-get")
-        && !shape("add").takesAny(EnumSet.of(NOTHING))) {
+    if (callsOnly("add", "remove", "delete", "contains", "read", "add-and-get")
+        && !shape("add").takesAny(EnumSet.of(NULL))) {
       return collections();
     }
-    if (calls("enqueue", "dequeue", "drain", "read")
-        && EnumSet.of(VERSIONED, UNVERSIONED, EMPTY, LIST, NOTHING)
-            .containsAll(shape("read").answers)) {
+    if (callsOnly("enqueue", "dequeue", "drain", "read")
+        && EnumSet.of(VERSIONED, UNVERSIONED, EMPTY, LIST, NULL)
+            .containsAll(shape("read").results)) {
       return queues();
     }
-    if (calls("acquire", "release")) {
+    if (callsOnly("acquire", "release")) {
       return locks();
     }
-    if (calls("push", "pop")) {
+    if (callsOnly("push", "pop")) {
       return List.of(new Linearizable("stack", "last in, first out"), UNORDERED);
     }
-    if (calls("echo")) {
-      return one("echo", "echo returns its argument");
+    if (callsOnly("echo")) {
+      return singleCandidate("echo", "echo returns its argument");
     }
-    return calls("generate") ? one("unique-ids", "generate returns IDs") : List.of();
+    return callsOnly("generate")
+        ? singleCandidate("unique-ids", "generate returns IDs")
+        : List.of();
   }
 
-  private boolean calls(String... functions) {
+  private boolean callsOnly(String... functions) {
     return List.of(functions).containsAll(shapes.keySet());
   }
 
@@ -331,63 +338,64 @@ public final class Recogniser {
 
   private List<Candidate> transactions() {
     String reason = "every value is a list of micro-operations";
-    if (words.areAmong("r", "append") && !words.readValues()) {
+    if (microOperations.areAmong("r", "append") && !microOperations.hasNonListReads()) {
       return List.of(new Transactional(Workload.APPEND, reason + " over lists"));
     }
-    if (words.areAmong("r", "w") && !shapes.containsKey("init")) {
-      return initial.valuesForNothing().stream()
+    if (microOperations.areAmong("r", "w") && !shapes.containsKey("init")) {
+      return initial.emptyValues().stream()
           .<Candidate>map(value ->
               value instanceof Json.Null
                   ? new Transactional(Workload.WR, reason + " over registers")
                   : register("multi-register", value, reason))
           .toList();
     }
-    if (words.areAmong(ETCD_STEPS)) {
-      return one("etcd-kv", reason + " of etcd");
+    if (microOperations.areAmong(ETCD_STEPS)) {
+      return singleCandidate("etcd-kv", reason + " of etcd");
     }
-    if (words.areOfRegisters()) {
+    if (microOperations.areRegisterOperations()) {
       return List.of(new Transactional(Workload.WR, reason + " over registers"));
     }
-    return words.areAmong("r", "w", "read", "write", "get")
+    return microOperations.areAmong("r", "w", "read", "write", "get")
         ? registers("multi-register", reason)
         : List.of();
   }
 
-  private List<Candidate> leased() {
-    if (callsUnderLeases(Vocabulary.LOCK)) {
-      return List.of(new Special(new LockChecker(), "writes under lease-based locks"));
+  private List<Candidate> leaseCandidates() {
+    if (callsOnlyLeaseFunctions(LockFunctions.LOCK)) {
+      return List.of(new WithChecker(new LockChecker(), "writes under lease-based locks"));
     }
-    if (callsUnderLeases(Vocabulary.ELECTION)) {
-      return List.of(new Special(new ElectionChecker(), "leader elections"));
+    if (callsOnlyLeaseFunctions(LockFunctions.ELECTION)) {
+      return List.of(new WithChecker(new ElectionChecker(), "leader elections"));
     }
-    return callsUnderLeases(Vocabulary.FENCED_LOCK)
-        ? List.of(new Special(new FencingChecker(), "writes that carry a fencing token"))
+    return callsOnlyLeaseFunctions(LockFunctions.FENCED_LOCK)
+        ? List.of(new WithChecker(new FencingChecker(), "writes that carry a fencing token"))
         : List.of();
   }
 
-  private boolean callsUnderLeases(Vocabulary words) {
-    return calls(
-        Vocabulary.GRANT,
-        Vocabulary.RENEW,
-        words.acquire(),
-        words.write(),
-        words.release(),
-        Vocabulary.READ,
-        Vocabulary.OBSERVE,
-        Vocabulary.TAKE_OVER);
+  private boolean callsOnlyLeaseFunctions(LockFunctions vocabulary) {
+    return callsOnly(
+        LockFunctions.GRANT,
+        LockFunctions.RENEW,
+        vocabulary.acquire(),
+        vocabulary.write(),
+        vocabulary.release(),
+        LockFunctions.READ,
+        LockFunctions.OBSERVE,
+        LockFunctions.TAKE_OVER);
   }
 
   private List<Candidate> bank() {
-    if (!shape("read").answers.isEmpty()
-        && !shape("read").answersOnly(EnumSet.of(MAP, LIST, VERSIONED, NOTHING))) {
+    if (!shape("read").results.isEmpty()
+        && !shape("read").returnsOnly(EnumSet.of(MAP, LIST, VERSIONED, NULL))) {
       return List.of();
     }
     String reason = "transfers between accounts, and reads of their balances";
     List<Candidate> banks = new ArrayList<>();
-    if (balances.beganOddly()) {
+    if (balances.hasUnexplainedRead()) {
       banks.add(
           new Linearizable(
-              "bank=" + InitialBalances.USUAL_TOTAL, "Jepsen's bank test with its default total"));
+              "bank=" + InitialBalances.JEPSEN_DEFAULT_TOTAL,
+              "Jepsen's bank test with its default total"));
     }
     banks.add(new Linearizable("bank", reason + ", none of which may be negative"));
     banks.add(new Linearizable("overdraft-bank", reason + ", which may be negative"));
@@ -397,21 +405,21 @@ public final class Recogniser {
   private List<Candidate> registers() {
     ValueForm.FunctionSignature read = shape("read");
     ValueForm.FunctionSignature write = shape("write");
-    boolean paired = read.answers.isEmpty() || read.answersOnly(VERSIONS);
-    if (paired && (leavesRoomForVersions() || returnsVersions(write))) {
-      return one("versioned-register", "values come with versions");
+    boolean paired = read.results.isEmpty() || read.returnsOnly(VERSIONS);
+    if (paired && (hasVersionPlaceholders() || returnsVersions(write))) {
+      return singleCandidate("versioned-register", "values come with versions");
     }
     if (!readsRows()) {
       List<Candidate> registers =
           new ArrayList<>(registers("cas-register", "reads and writes of single values"));
-      if (registers.size() == 1 && initial.maySeveralBe()) {
+      if (registers.size() == 1 && initial.mayDifferPerRegister()) {
         registers.add(PRELOADED_REGISTER);
       }
       return registers;
     }
-    if (calls("read") || read.answersAny(EnumSet.of(MAP))) {
+    if (callsOnly("read") || read.returnsAny(EnumSet.of(MAP))) {
       // Maps can be recognized as balances, but lists that no client wrote could be anything.
-      return calls("read") && read.answersOnly(EnumSet.of(MAP, NOTHING)) ? bank() : List.of();
+      return callsOnly("read") && read.returnsOnly(EnumSet.of(MAP, NULL)) ? bank() : List.of();
     }
     List<Candidate> candidates = new ArrayList<>();
     if (paired) {
@@ -430,22 +438,22 @@ public final class Recogniser {
    * every row.
    */
   private boolean readsRows() {
-    return shape("read").answersAny(COMPOUND) && written.stream().noneMatch(COMPOUND::contains);
+    return shape("read").returnsAny(COMPOUND)
+        && writtenForms.stream().noneMatch(COMPOUND::contains);
   }
 
   /**
    * Returns whether arguments have the form {@code [null, v]}, in which jepsen.etcd leaves room for
    * a version.
    */
-  private boolean leavesRoomForVersions() {
+  private boolean hasVersionPlaceholders() {
     Set<ValueForm> arguments = EnumSet.noneOf(ValueForm.class);
     shapes.values().forEach(shape -> arguments.addAll(shape.arguments));
-    return arguments.contains(UNVERSIONED)
-        && EnumSet.of(UNVERSIONED, NOTHING).containsAll(arguments);
+    return arguments.contains(UNVERSIONED) && EnumSet.of(UNVERSIONED, NULL).containsAll(arguments);
   }
 
   private static boolean returnsVersions(ValueForm.FunctionSignature write) {
-    return !write.takesAny(LISTS) && write.answersOnly(EnumSet.of(VERSIONED));
+    return !write.takesAny(LISTS) && write.returnsOnly(EnumSet.of(VERSIONED));
   }
 
   private List<Candidate> registers(String model, String reason) {
@@ -468,26 +476,27 @@ public final class Recogniser {
     if (returnsMembers) {
       return shapes.containsKey("add-and-get")
           ? List.of()
-          : orInTheEnd(
-              one("set", "elements are added, and reads return lists"),
+          : withEventualModel(
+              singleCandidate("set", "elements are added, and reads return lists"),
               new EventualChecker("g-set", Duration.ZERO));
     }
     return shape("add").takesAny(EnumSet.complementOf(EnumSet.of(INTEGER)))
-        ? one("set", "the added values are not numbers")
-        : orInTheEnd(
-            sums.candidates("counter", "numbers are added, and reads return numbers"),
-            new EventualChecker(EventualChecker.BOTH_WAYS, Duration.ZERO));
+        ? singleCandidate("set", "the added values are not numbers")
+        : withEventualModel(
+            addResults.candidates("counter", "numbers are added, and reads return numbers"),
+            new EventualChecker(EventualChecker.PN_COUNTER, Duration.ZERO));
   }
 
   /**
    * Adds the eventually consistent model to the candidates if the history has only additions and
    * reads.
    */
-  private List<Candidate> orInTheEnd(List<Candidate> upToDate, Checker inTheEnd) {
-    List<Candidate> all = new ArrayList<>(upToDate);
-    if (calls("add", "read") && !calls("add")) {
+  private List<Candidate> withEventualModel(List<Candidate> strongModels, Checker eventualChecker) {
+    List<Candidate> all = new ArrayList<>(strongModels);
+    if (callsOnly("add", "read") && !callsOnly("add")) {
       all.add(
-          new Special(inTheEnd, "eventually consistent: only the final reads must be up to date"));
+          new WithChecker(
+              eventualChecker, "eventually consistent: only the final reads must be up to date"));
     }
     return all;
   }
@@ -500,14 +509,14 @@ public final class Recogniser {
 
   private List<Candidate> locks() {
     List<Candidate> locks = new ArrayList<>(LOCKS);
-    if (shape("acquire").answersAny(EnumSet.of(INTEGER))
+    if (shape("acquire").returnsAny(EnumSet.of(INTEGER))
         && !shape("acquire").takesAny(EnumSet.of(INTEGER))) {
       locks.addFirst(new Linearizable("fenced-lock", "each acquisition returns a greater token"));
     }
     return locks;
   }
 
-  private static List<Candidate> one(String model, String reason) {
+  private static List<Candidate> singleCandidate(String model, String reason) {
     return List.of(new Linearizable(model, reason));
   }
 }

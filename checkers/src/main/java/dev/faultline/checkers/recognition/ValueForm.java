@@ -1,7 +1,7 @@
 package dev.faultline.checkers.recognition;
 
 import dev.faultline.checkers.history.EtcdRecord;
-import dev.faultline.checkers.history.EventWords;
+import dev.faultline.checkers.history.EventSyntax;
 import dev.faultline.checkers.json.Json;
 import java.util.EnumSet;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.Set;
 
 /** The shape of an argument or result, in enough detail to distinguish models. */
 enum ValueForm {
-  NOTHING,
+  NULL,
   INTEGER,
   TEXT,
   /** Any other scalar value. */
@@ -28,14 +28,14 @@ enum ValueForm {
   TRANSFER,
   MAP;
 
-  private static final List<String> WORDS =
+  private static final List<String> MICRO_OPERATION_NAMES =
       List.of(
           "r w append read write get put insert delete scan rp if-value if-version if-mod"
               .split(" "));
 
   static ValueForm of(Json value) {
     return switch (value) {
-      case Json.Null() -> NOTHING;
+      case Json.Null() -> NULL;
       case Json.Int unused -> INTEGER;
       case Json.Text unused -> TEXT;
       case Json.Bool unused -> SCALAR;
@@ -77,23 +77,24 @@ enum ValueForm {
   private static boolean isMicroOperation(Json value) {
     return value instanceof Json.Array(List<Json> parts)
         && (parts.size() == 2 || parts.size() == 3)
-        && parts.getFirst() instanceof Json.Text(String word)
-        && (WORDS.contains(EventWords.microOperation(word)) || EtcdRecord.STEPS.contains(word));
+        && parts.getFirst() instanceof Json.Text(String name)
+        && (MICRO_OPERATION_NAMES.contains(EventSyntax.microOperation(name))
+            || EtcdRecord.STEPS.contains(name));
   }
 
   /** The shapes of one function's arguments and results. */
   static final class FunctionSignature {
 
     final Set<ValueForm> arguments = EnumSet.noneOf(ValueForm.class);
-    final Set<ValueForm> answers = EnumSet.noneOf(ValueForm.class);
+    final Set<ValueForm> results = EnumSet.noneOf(ValueForm.class);
 
     /** Returns whether the function had results, and all of them had one of these shapes. */
-    boolean answersOnly(Set<ValueForm> forms) {
-      return !answers.isEmpty() && forms.containsAll(answers);
+    boolean returnsOnly(Set<ValueForm> forms) {
+      return !results.isEmpty() && forms.containsAll(results);
     }
 
-    boolean answersAny(Set<ValueForm> forms) {
-      return answers.stream().anyMatch(forms::contains);
+    boolean returnsAny(Set<ValueForm> forms) {
+      return results.stream().anyMatch(forms::contains);
     }
 
     boolean takesAny(Set<ValueForm> forms) {

@@ -19,18 +19,18 @@ record HiddenCrash(String node, String message) {
   /**
    * Returns the first node that did not recover and whose log ends with a crash message.
    *
-   * @param missing what the cluster lacked to recover, such as {@code no answer from n1, n3}. A
-   *     history records the affected nodes only in this text.
+   * @param unmetCondition what the cluster lacked to recover, such as {@code no answer from n1,
+   *     n3}. A history records the affected nodes only in this text.
    */
-  static Optional<HiddenCrash> find(@Nullable Path logs, String missing) {
-    List<String> words = List.of(missing.split("[\\s,;:()]+"));
+  static Optional<HiddenCrash> find(@Nullable Path logs, String unmetCondition) {
+    List<String> words = List.of(unmetCondition.split("[\\s,;:()]+"));
     try {
-      for (Path directory : LogFiles.in(logs, "*")) {
+      for (Path directory : LogFiles.list(logs, "*")) {
         String node = directory.getFileName().toString();
         if (!words.contains(node)) {
           continue;
         }
-        for (Path log : LogFiles.in(directory, "*.log").reversed()) {
+        for (Path log : LogFiles.list(directory, "*.log").reversed()) {
           Optional<String> message = CrashMessage.recentPanicIn(log);
           if (message.isPresent()) {
             return Optional.of(new HiddenCrash(node, message.get()));

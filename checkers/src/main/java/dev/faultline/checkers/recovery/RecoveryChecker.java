@@ -6,10 +6,10 @@ import static dev.faultline.checkers.json.Members.text;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Judgement;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
@@ -57,19 +57,19 @@ public final class RecoveryChecker implements Checker {
    * If the harness was delayed this long, the nodes on the same machine were probably starved of
    * CPU too.
    */
-  private static final long TOO_LATE_NANOS = 1_000_000_000;
+  private static final long OVERLOAD_DELAY_NANOS = 1_000_000_000;
 
   /**
    * The number of runnable tasks per processor at which the machine counts as overloaded. No test
    * cluster causes this load by itself.
    */
-  public static final long TOO_MANY_TASKS = 6;
+  public static final long OVERLOAD_TASKS_PER_CPU = 6;
 
   /**
    * The phases that end the wait for recovery. Others, such as leader changes, may occur during the
    * wait.
    */
-  private static final Set<String> END_OF_THE_WAIT =
+  private static final Set<String> WAIT_ENDING_PHASES =
       Set.of(Phase.UNRECOVERED, Phase.FINAL, Phase.END);
 
   public static final String NAME = "recovery";
@@ -89,18 +89,20 @@ public final class RecoveryChecker implements Checker {
         .forEach((kind, nanos) -> medians.put(kind, Json.of(nanos)));
     Optional<Phase> heal = faults.phase(Phase.HEAL);
     Optional<Phase> recovered = faults.phase(Phase.RECOVERED);
-    Judgement judgement =
+    CheckOutcome outcome =
         heal.isPresent() && recovered.isPresent()
             ? recovered(heal.get(), recovered.get(), availability)
             : notRecovered(recording, faults);
-    return judgement
+    return outcome
         .with("medianNanosToFirstOk", new Json.Obj(medians))
         .with(
-            "windows", new Json.Array(availability.stream().map(RecoveryChecker::window).toList()))
-        .by(name(), startNanos);
+            "windows",
+            new Json.Array(availability.stream().map(RecoveryChecker::windowJson).toList()))
+        .toResult(name(), startNanos);
   }
 
-  private static Judgement recovered(Phase heal, Phase recovered, List<Availability> availability) {
+  private static CheckOutcome recovered(
+      Phase heal, Phase recovered, List<Availability> availability) {
     long nanos = recovered.timeNanos() - heal.timeNanos();
     String notServing =
         elements(recovered.value(), Phase.NOT_SERVING).stream()
@@ -109,13 +111,13 @@ public final class RecoveryChecker implements Checker {
             .collect(Collectors.joining(", "));
     String medians =
         Availability.medianNanosToFirstOk(availability).entrySet().stream()
-            .map(entry -> entry.getKey() + " " + Times.span(entry.getValue()))
+            .map(entry -> entry.getKey() + " " + Times.duration(entry.getValue()))
             .collect(Collectors.joining(", "));
-    return new Judgement(
+    return new CheckOutcome(
             List.of(),
             "recovered %s after healing%s%s"
                 .formatted(
-                    Times.span(nanos),
+                    Times.duration(nanos),
                     notServing.isEmpty()
                         ? ""
                         : ", without %s (no more nodes served clients before the faults)"
@@ -125,10 +127,10 @@ public final class RecoveryChecker implements Checker {
         .with("recoveryNanos", nanos);
   }
 
-  private static Judgement notRecovered(Recording recording, FaultWindows faults) {
+  private static CheckOutcome notRecovered(Recording recording, FaultWindows faults) {
     History history = recording.history();
     if (faults.windows().isEmpty() && faults.phases().isEmpty()) {
-      return new Judgement(List.of(), "the history records no fault to recover from", null);
+      return new CheckOutcome(List.of(), "the history records no fault to recover from", null);
     }
     Phase heal = faults.phase(Phase.HEAL).orElse(null);
     if (heal == null) {
@@ -147,11 +149,11 @@ public final class RecoveryChecker implements Checker {
           "recovery cannot be checked, because no write succeeded before the faults were healed");
     }
     return faults.phases().stream()
-        .filter(phase -> phase.event() > heal.event() && END_OF_THE_WAIT.contains(phase.name()))
+        .filter(phase -> phase.event() > heal.event() && WAIT_ENDING_PHASES.contains(phase.name()))
         .findFirst()
         .map(next ->
-            othersGoOn(history, faults, heal, next)
-                .orElseGet(() -> noRecovery(heal, next, recording.logDirectory())))
+            unknownIfExternalFaultActive(history, faults, heal, next)
+                .orElseGet(() -> recoveryTimedOut(heal, next, recording.logDirectory())))
         .orElseGet(() -> unknown("the history ends before the wait for recovery was over"));
   }
 
@@ -159,11 +161,12 @@ public final class RecoveryChecker implements Checker {
    * Returns an inconclusive outcome if a fault from another tool was active during the wait,
    * because the system cannot be expected to recover then.
    */
-  private static Optional<Judgement> othersGoOn(
+  private static Optional<CheckOutcome> unknownIfExternalFaultActive(
       History history, FaultWindows faults, Phase heal, Phase next) {
     return faults.windows().stream()
         .filter(fault -> fault.isActiveBetween(heal.event(), next.event()))
-        .filter(fault -> !text(history.value(fault.startEvent()), FaultWindows.TOLD_BY).isEmpty())
+        .filter(
+            fault -> !text(history.value(fault.startEvent()), FaultWindows.REPORTED_BY).isEmpty())
         .findFirst()
         .map(fault ->
             unknown(
@@ -171,31 +174,31 @@ public final class RecoveryChecker implements Checker {
                     .formatted(fault.detail())));
   }
 
-  private static Judgement noRecovery(Phase heal, Phase next, @Nullable Path logs) {
-    String missing = text(next.value(), Phase.MISSING);
+  private static CheckOutcome recoveryTimedOut(Phase heal, Phase next, @Nullable Path logs) {
+    String unmetCondition = text(next.value(), Phase.UNMET_CONDITION);
     String claim =
         "the cluster did not recover within %s after all faults were healed at %s%s"
             .formatted(
-                Times.span(next.timeNanos() - heal.timeNanos()),
-                Times.moment(heal.timeNanos()),
-                missing.isEmpty() ? "" : ": " + missing);
-    String doubt = text(next.value(), Phase.DOUBT);
-    if (!doubt.isEmpty()) {
-      return unknown(claim + "; this is inconclusive because " + doubt);
+                Times.duration(next.timeNanos() - heal.timeNanos()),
+                Times.instant(heal.timeNanos()),
+                unmetCondition.isEmpty() ? "" : ": " + unmetCondition);
+    String inconclusiveReason = text(next.value(), Phase.INCONCLUSIVE_REASON);
+    if (!inconclusiveReason.isEmpty()) {
+      return unknown(claim + "; this is inconclusive because " + inconclusiveReason);
     }
-    long lateNanos = number(next.value(), Phase.LATE);
+    long lateNanos = number(next.value(), Phase.SCHEDULING_DELAY);
     long tasks = number(next.value(), Phase.TASKS_PER_PROCESSOR);
-    if (lateNanos >= TOO_LATE_NANOS || tasks >= TOO_MANY_TASKS) {
+    if (lateNanos >= OVERLOAD_DELAY_NANOS || tasks >= OVERLOAD_TASKS_PER_CPU) {
       return unknown(
           "%s; this is inconclusive because the test machine was overloaded: %s"
               .formatted(
                   claim,
-                  lateNanos >= TOO_LATE_NANOS
-                      ? "Faultline itself ran " + Times.span(lateNanos) + " late"
+                  lateNanos >= OVERLOAD_DELAY_NANOS
+                      ? "Faultline itself ran " + Times.duration(lateNanos) + " late"
                       : tasks + " runnable tasks per CPU"));
     }
     About about = About.NOTHING;
-    HiddenCrash crash = HiddenCrash.find(logs, missing).orElse(null);
+    HiddenCrash crash = HiddenCrash.find(logs, unmetCondition).orElse(null);
     if (crash != null) {
       about = about.withWhich(ExitCause.MESSAGE.symptom(crash.message())).withNodes(crash.node());
       claim += "; " + crash.node() + " " + about.which();
@@ -211,15 +214,15 @@ public final class RecoveryChecker implements Checker {
                 List.of())
             .with(about)
             .withImpossibleEvent(next.event());
-    return new Judgement(List.of(finding), "", null);
+    return new CheckOutcome(List.of(finding), "", null);
   }
 
-  private static Judgement unknown(String reason) {
-    return new Judgement(List.of(), "", reason);
+  private static CheckOutcome unknown(String reason) {
+    return new CheckOutcome(List.of(), "", reason);
   }
 
-  private static Json window(Availability seen) {
-    FaultWindow window = seen.window();
+  private static Json windowJson(Availability availability) {
+    FaultWindow window = availability.window();
     Map<String, Json> members = new LinkedHashMap<>();
     members.put("id", Json.of(window.id()));
     members.put("fault", Json.of(window.fault()));
@@ -228,10 +231,12 @@ public final class RecoveryChecker implements Checker {
     members.put("startNanos", Json.of(window.startNanos()));
     members.put("stopNanos", window.isStopped() ? Json.of(window.stopNanos()) : Json.NULL);
     members.put("effect", Json.of(window.effect().name().toLowerCase(Locale.ROOT)));
-    members.putAll(seen.operations().json().members());
+    members.putAll(availability.operations().json().members());
     members.put(
         "nanosToFirstOk",
-        seen.nanosToFirstOk().isPresent() ? Json.of(seen.nanosToFirstOk().getAsLong()) : Json.NULL);
+        availability.nanosToFirstOk().isPresent()
+            ? Json.of(availability.nanosToFirstOk().getAsLong())
+            : Json.NULL);
     return new Json.Obj(members);
   }
 }

@@ -2,14 +2,14 @@ package dev.faultline.checkers.replicas;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Judgement;
+import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
-import dev.faultline.checkers.Witness;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.replicas.ReplicaReport.Conflict;
@@ -60,7 +60,7 @@ public final class ReplicaChecker implements Checker {
       event--;
     }
     if (event < 0) {
-      return new Judgement(List.of(), "", NO_REPORT).by(NAME, startNanos);
+      return new CheckOutcome(List.of(), "", NO_REPORT).toResult(NAME, startNanos);
     }
     ReplicaReport report = ReplicaReport.of(history.value(event));
     Optional<Inversion> inversion =
@@ -68,16 +68,18 @@ public final class ReplicaChecker implements Checker {
     Optional<Conflict> conflict = report.conflict();
     List<Finding> findings =
         conflict.isPresent()
-            ? List.of(diverged(history, event, report, conflict.get(), inversion))
-            : inversion.map(found -> decreased(history, found)).stream().toList();
-    return new Judgement(
-            findings, summary(report) + report.failure().map(why -> "; " + why).orElse(""), null)
-        .with("compared", report.agreeing())
-        .by(NAME, startNanos);
+            ? List.of(divergenceFinding(history, event, report, conflict.get(), inversion))
+            : inversion.map(found -> inversionFinding(history, found)).stream().toList();
+    return new CheckOutcome(
+            findings,
+            summary(report) + report.failure().map(reason -> "; " + reason).orElse(""),
+            null)
+        .with("compared", report.largestAgreeingGroup())
+        .toResult(NAME, startNanos);
   }
 
   private static String summary(ReplicaReport report) {
-    long agreeing = report.agreeing();
+    long agreeing = report.largestAgreeingGroup();
     if (agreeing < 2) {
       return report.hasRevisions()
           ? "revisions never decreased; no two nodes could be compared"
@@ -91,7 +93,7 @@ public final class ReplicaChecker implements Checker {
     return "%d nodes have the same %s at %s"
         .formatted(
             agreeing,
-            Counted.of(nodes.getFirst().keys(), "key"),
+            Plurals.of(nodes.getFirst().keys(), "key"),
             position(report, nodes.getFirst()));
   }
 
@@ -99,25 +101,25 @@ public final class ReplicaChecker implements Checker {
     return (report.hasRevisions() ? "revision " : "position ") + sample.position();
   }
 
-  private static Finding diverged(
+  private static Finding divergenceFinding(
       History history,
       int event,
       ReplicaReport report,
       Conflict conflict,
       Optional<Inversion> inversion) {
-    Sample deviant = conflict.deviant();
+    Sample outlier = conflict.outlier();
     Sample reference = conflict.reference();
-    boolean isSamePosition = deviant.position().equals(reference.position());
+    boolean isSamePosition = outlier.position().equals(reference.position());
     ReplicaAnomaly kind =
         isSamePosition ? ReplicaAnomaly.DIVERGED_CONTENTS : ReplicaAnomaly.DIVERGED_REVISIONS;
     String claim =
         isSamePosition
             ? "%s and %s both ended at %s"
-                .formatted(deviant.node(), reference.node(), position(report, deviant))
+                .formatted(outlier.node(), reference.node(), position(report, outlier))
             : "%s ended at %s, and %s at %s"
                 .formatted(
-                    deviant.node(),
-                    position(report, deviant),
+                    outlier.node(),
+                    position(report, outlier),
                     reference.node(),
                     reference.position());
     List<String> lines = new ArrayList<>();
@@ -127,21 +129,21 @@ public final class ReplicaChecker implements Checker {
               .formatted(
                   node.node(),
                   position(report, node),
-                  Counted.of(node.keys(), "key"),
+                  Plurals.of(node.keys(), "key"),
                   node.digest()));
     }
-    About about = About.NOTHING.withNodes(deviant.node(), reference.node());
+    About about = About.NOTHING.withNodes(outlier.node(), reference.node());
     Divergence divergence = report.divergence().orElse(null);
     if (divergence != null && !divergence.examples().isEmpty()) {
       claim += "; " + describe(divergence);
       about = divergence.revision() > 0 ? about.withRevisions(divergence.revision()) : about;
       for (ReplicaReport.Difference each : divergence.examples()) {
-        lines.add("%s on %s: %s".formatted(each.key(), deviant.node(), each.deviant()));
+        lines.add("%s on %s: %s".formatted(each.key(), outlier.node(), each.outlier()));
         lines.add("%s on %s: %s".formatted(each.key(), reference.node(), each.reference()));
       }
     }
     inversion.ifPresent(first -> lines.add("first sign: " + describe(history, first)));
-    return new Witness(history)
+    return new FindingFactory(history)
         .violation(
             kind,
             "",
@@ -156,7 +158,7 @@ public final class ReplicaChecker implements Checker {
     String keys =
         divergence.examples().getFirst().key()
             + (divergence.keys() > 1
-                ? " and " + Counted.of(divergence.keys() - 1, "more key")
+                ? " and " + Plurals.of(divergence.keys() - 1, "more key")
                 : "");
     if (divergence.revision() == 0) {
       return "they differ in " + keys;
@@ -167,8 +169,8 @@ public final class ReplicaChecker implements Checker {
             .formatted(keys, divergence.revision());
   }
 
-  private static Finding decreased(History history, Inversion inversion) {
-    return new Witness(history)
+  private static Finding inversionFinding(History history, Inversion inversion) {
+    return new FindingFactory(history)
         .violation(
             ReplicaAnomaly.DECREASED_REVISION,
             "",
@@ -194,6 +196,6 @@ public final class ReplicaChecker implements Checker {
             history.f(event),
             node == null ? "" : " through " + node,
             RevisionOrder.revision(history, event),
-            Times.moment(history.timeNanos(event)));
+            Times.instant(history.timeNanos(event)));
   }
 }

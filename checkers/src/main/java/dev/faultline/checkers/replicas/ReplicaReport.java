@@ -51,9 +51,9 @@ public record ReplicaReport(
   /**
    * Two nodes that cannot both be right.
    *
-   * @param deviant the node with which fewer of the others agree
+   * @param outlier the node with which fewer of the others agree
    */
-  public record Conflict(Sample deviant, Sample reference) {}
+  public record Conflict(Sample outlier, Sample reference) {}
 
   /**
    * Where the nodes of a conflict differ.
@@ -67,7 +67,7 @@ public record ReplicaReport(
   public record Divergence(long revision, boolean isFirst, long keys, List<Difference> examples) {}
 
   /** The values of a key on the two nodes of a conflict. */
-  public record Difference(String key, String deviant, String reference) {}
+  public record Difference(String key, String outlier, String reference) {}
 
   public ReplicaReport {
     rounds = List.copyOf(rounds);
@@ -79,11 +79,11 @@ public record ReplicaReport(
   }
 
   /** Returns the size of the largest group of nodes that agreed in the last round. */
-  public long agreeing() {
-    return latest().stream().mapToLong(this::support).max().orElse(0);
+  public long largestAgreeingGroup() {
+    return latest().stream().mapToLong(this::countAgreeingWith).max().orElse(0);
   }
 
-  private long support(Sample sample) {
+  private long countAgreeingWith(Sample sample) {
     return latest().stream().filter(sample::agreesWith).count();
   }
 
@@ -94,7 +94,7 @@ public record ReplicaReport(
     }
     List<Sample> stable = new ArrayList<>(latest());
     rounds.subList(rounds.size() - STABLE_ROUNDS, rounds.size()).forEach(stable::retainAll);
-    stable.sort(Comparator.comparingLong(this::support).reversed());
+    stable.sort(Comparator.comparingLong(this::countAgreeingWith).reversed());
     for (Sample reference : stable) {
       for (Sample other : stable) {
         if (!other.agreesWith(reference)
@@ -134,7 +134,7 @@ public record ReplicaReport(
                 divergence.examples,
                 each ->
                     new Json.Obj(Map.of("key", Json.of(each.key)))
-                        .with("deviant", Json.of(each.deviant))
+                        .with("deviant", Json.of(each.outlier))
                         .with("reference", Json.of(each.reference))));
   }
 

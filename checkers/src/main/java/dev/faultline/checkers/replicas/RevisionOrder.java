@@ -72,9 +72,9 @@ public final class RevisionOrder {
           && !isLocal(history, i)) {
         return Optional.of(new Inversion(before, i));
       }
-      Integer twin = isWrite ? writes.putIfAbsent(revision, i) : null;
-      if (twin != null) {
-        return Optional.of(new Inversion(twin, i));
+      Integer duplicate = isWrite ? writes.putIfAbsent(revision, i) : null;
+      if (duplicate != null) {
+        return Optional.of(new Inversion(duplicate, i));
       }
       if (revision > highestRevision) {
         highest = i;

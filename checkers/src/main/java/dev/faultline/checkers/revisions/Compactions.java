@@ -2,7 +2,7 @@ package dev.faultline.checkers.revisions;
 
 import dev.faultline.checkers.faults.Disruptions;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.revisions.Recorded.Watch;
+import dev.faultline.checkers.revisions.RevisionHistory.Watch;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -15,7 +15,7 @@ final class Compactions {
   private final Disruptions disruptions;
 
   /** For the oldest revision that each compaction keeps, the first event at which it may exist. */
-  private final NavigableMap<Long, Integer> known = new TreeMap<>();
+  private final NavigableMap<Long, Integer> firstEventByRevision = new TreeMap<>();
 
   /** Whether the store was also compacted without a client's request. */
   private boolean hasUnrequested;
@@ -25,8 +25,8 @@ final class Compactions {
     this.disruptions = Disruptions.of(history);
   }
 
-  void requested(long revision, int event) {
-    known.putIfAbsent(revision, event);
+  void recordRequest(long revision, int event) {
+    firstEventByRevision.putIfAbsent(revision, event);
   }
 
   /**
@@ -34,11 +34,11 @@ final class Compactions {
    *
    * @param revision the compaction's revision, or 0 if the history does not state it
    */
-  void cancelled(Watch watch, long revision) {
+  void recordCancellation(Watch watch, long revision) {
     // A watch from the first retained revision is not cancelled.
-    hasUnrequested |= !isKnown(Math.max(watch.from() + 1, revision), watch.completion());
+    hasUnrequested |= !isKnown(Math.max(watch.firstRevision() + 1, revision), watch.completion());
     if (revision > 0) {
-      known.putIfAbsent(revision, 0);
+      firstEventByRevision.putIfAbsent(revision, 0);
     }
   }
 
@@ -48,15 +48,17 @@ final class Compactions {
   }
 
   private boolean isKnown(long revision, int event) {
-    return known.tailMap(revision).values().stream().anyMatch(since -> since < event);
+    return firstEventByRevision.tailMap(revision).values().stream()
+        .anyMatch(since -> since < event);
   }
 
   /**
    * Returns the symptom if {@code watch} lacks only a deletion, which has a revision between {@code
    * from} and {@code through}. Returns null if no compaction was at one of these revisions.
    */
-  @Nullable WatchSymptom ofMissingDeletion(Watch watch, long from, long through) {
-    for (Map.Entry<Long, Integer> each : known.subMap(from, true, through, true).entrySet()) {
+  @Nullable WatchSymptom missingDeletionSymptom(Watch watch, long from, long through) {
+    for (Map.Entry<Long, Integer> each :
+        firstEventByRevision.subMap(from, true, through, true).entrySet()) {
       int since = each.getValue();
       if (since < watch.completion()) {
         String node = history.node(watch.completion());
@@ -69,7 +71,7 @@ final class Compactions {
   }
 
   /** Returns the symptom if {@code watch} skipped {@code revision}, or null if there is none. */
-  @Nullable WatchSymptom ofGap(Watch watch, long revision) {
+  @Nullable WatchSymptom gapSymptom(Watch watch, long revision) {
     return isKnown(revision + 1, watch.completion()) ? WatchSymptom.UNREPORTED_COMPACTION : null;
   }
 }

@@ -7,7 +7,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.revisions.Recorded.Part;
+import dev.faultline.checkers.revisions.RevisionHistory.RevisionBatch;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,13 +23,14 @@ import org.jspecify.annotations.Nullable;
  * missing, and one that left long ago must not be listed.
  *
  * <p>The history's clock is compared with the store's, which is assumed to run no faster than
- * {@link #PACE} allows. Once the history records a clock fault, the time-based checks are disabled.
+ * {@link #TRUSTED_TTL_FRACTION} allows. Once the history records a clock fault, the time-based
+ * checks are disabled.
  *
  * <p>A lease may outlast its time to live, because the store does not expire leases while it has no
  * leader, and a new leader restarts them. An instance is therefore reported as stale only after a
- * stable period of twice the time to live plus {@link #PATIENCE_NANOS}, which allows for a leader
- * change that no client noticed. The cluster is stable while no fault is active, no request fails,
- * and responses that require a leader keep arriving.
+ * stable period of twice the time to live plus {@link #EXPIRY_GRACE_NANOS}, which allows for a
+ * leader change that no client noticed. The cluster is stable while no fault is active, no request
+ * fails, and responses that require a leader keep arriving.
  */
 final class InstanceChecker {
 
@@ -37,14 +38,14 @@ final class InstanceChecker {
    * The fraction of a time to live that is relied on, to allow for a store clock that runs slightly
    * fast.
    */
-  private static final double PACE = 0.95;
+  private static final double TRUSTED_TTL_FRACTION = 0.95;
 
-  private static final String GONE = "not-found";
+  private static final String NOT_FOUND = "not-found";
 
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
+  private static final long EXPIRY_GRACE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   /** The longest gap between responses that still counts as stable. Elections take longer. */
-  private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long MAX_RESPONSE_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /**
    * An instance that registered a key under a lease, as known from its own operations.
@@ -59,17 +60,17 @@ final class InstanceChecker {
     private final long ttlNanos;
 
     private int lastRenewal;
-    private long safeUntilNanos;
+    private long guaranteedUntilNanos;
 
     /**
      * The latest time at which the store may have received a renewal. It does not apply while a
      * renewal is pending.
      */
-    private long lastWordNanos;
+    private long latestRenewalNanos;
 
-    private boolean isSpeaking;
-    private int leave = -1;
-    private long leftRevision = Write.UNKNOWN;
+    private boolean isRenewalPending;
+    private int leaveInvocation = -1;
+    private long leaveRevision = Write.UNKNOWN;
 
     private Instance(String name, long revision, long ttlNanos) {
       this.name = name;
@@ -77,10 +78,10 @@ final class InstanceChecker {
       this.ttlNanos = ttlNanos;
     }
 
-    private void renewed(int invocation, long sentNanos) {
-      if (sentNanos + ttlNanos > safeUntilNanos) {
+    private void recordRenewal(int invocation, long sentNanos) {
+      if (sentNanos + ttlNanos > guaranteedUntilNanos) {
         lastRenewal = invocation;
-        safeUntilNanos = sentNanos + ttlNanos;
+        guaranteedUntilNanos = sentNanos + ttlNanos;
       }
     }
   }
@@ -88,172 +89,179 @@ final class InstanceChecker {
   private final History history;
 
   /** The names that were registered more than once, so that it is unknown which lease applies. */
-  private final Set<String> shared = new HashSet<>();
+  private final Set<String> reusedNames = new HashSet<>();
 
   private final SortedMap<String, Instance> instances = new TreeMap<>();
   private final List<InvariantViolation> violations = new ArrayList<>();
-  private long calmSinceNanos;
-  private long lastAnswerNanos;
-  private int faults;
-  private boolean clocksAreWrong;
+  private long stableSinceNanos;
+  private long lastResponseNanos;
+  private int activeFaults;
+  private boolean sawClockFault;
 
-  private InstanceChecker(Recorded recorded) {
+  private InstanceChecker(RevisionHistory recorded) {
     history = recorded.history;
     Set<String> registered = new HashSet<>();
     recorded.writes.stream()
         .filter(write -> write.isLeased && !write.hasFailed())
         .flatMap(write -> write.changes.keySet().stream())
         .filter(name -> !registered.add(name))
-        .forEach(shared::add);
+        .forEach(reusedNames::add);
   }
 
-  static List<InvariantViolation> judge(Recorded recorded) {
-    InstanceChecker judge = new InstanceChecker(recorded);
-    for (int i = 0; i < judge.history.size(); i++) {
-      if (judge.history.process(i) == Event.NEMESIS) {
-        judge.disturbed(i);
-      } else if (judge.history.type(i) == EventType.INVOKE) {
-        judge.invoked(i);
+  static List<InvariantViolation> check(RevisionHistory recorded) {
+    InstanceChecker checker = new InstanceChecker(recorded);
+    for (int i = 0; i < checker.history.size(); i++) {
+      if (checker.history.process(i) == Event.NEMESIS) {
+        checker.onNemesisEvent(i);
+      } else if (checker.history.type(i) == EventType.INVOKE) {
+        checker.onInvocation(i);
       } else {
-        judge.completed(i);
+        checker.onCompletion(i);
       }
     }
-    return judge.violations;
+    return checker.violations;
   }
 
-  private void disturbed(int event) {
+  private void onNemesisEvent(int event) {
     String f = history.f(event);
-    calmSinceNanos = history.timeNanos(event);
-    faults += f.equals("start") ? 1 : f.equals("stop") ? -1 : 0;
-    clocksAreWrong |=
-        Recorded.members(history.value(event)).get("fault") instanceof Json.Text(String fault)
+    stableSinceNanos = history.timeNanos(event);
+    activeFaults += f.equals("start") ? 1 : f.equals("stop") ? -1 : 0;
+    sawClockFault |=
+        RevisionHistory.members(history.value(event)).get("fault")
+                instanceof Json.Text(String fault)
             && fault.startsWith("clock");
   }
 
-  private void invoked(int event) {
-    Instance instance = named(event);
+  private void onInvocation(int event) {
+    Instance instance = instanceOf(event);
     if (instance != null) {
-      instance.leave = history.f(event).equals("leave") ? event : instance.leave;
-      instance.isSpeaking |= history.f(event).equals("renew");
+      instance.leaveInvocation =
+          history.f(event).equals("leave") ? event : instance.leaveInvocation;
+      instance.isRenewalPending |= history.f(event).equals("renew");
     }
   }
 
-  private void completed(int event) {
+  private void onCompletion(int event) {
     String f = history.f(event);
     if (!f.equals("watch")) { // Any node can serve a watch without a leader.
-      answered(event);
+      updateStability(event);
     }
-    int sent = history.counterpart(event);
-    Instance instance = named(sent);
+    int invocation = history.counterpart(event);
+    Instance instance = instanceOf(invocation);
     if (instance != null && f.equals("renew")) {
-      renewed(sent, event, instance);
+      recordRenewal(invocation, event, instance);
     }
     if (history.type(event) != EventType.OK) {
       return;
     }
     if (instance != null && f.equals("leave")) {
-      instance.leftRevision = Recorded.number(history, event, Recorded.REVISION);
+      instance.leaveRevision = RevisionHistory.number(history, event, RevisionHistory.REVISION);
     }
     switch (history.value(event)) {
-      case Json.Obj(Map<String, Json> members) when f.equals(Recorded.LEASED_WRITE) ->
+      case Json.Obj(Map<String, Json> members) when f.equals(RevisionHistory.LEASED_WRITE) ->
           members.keySet().stream()
-              .filter(name -> !shared.contains(name))
-              .forEach(name -> registered(sent, event, name));
-      case Json.Obj(Map<String, Json> found) when f.equals("read") -> read(sent, event, found);
+              .filter(name -> !reusedNames.contains(name))
+              .forEach(name -> onRegistered(invocation, event, name));
+      case Json.Obj(Map<String, Json> found) when f.equals("read") ->
+          checkRead(invocation, event, found);
       case Json.Array(List<Json> parts) when f.equals("watch") ->
-          parts.forEach(part -> recordChanges(event, Part.of(part)));
+          parts.forEach(part -> recordChanges(event, RevisionBatch.of(part)));
       default -> {
         // Other operations reveal nothing about current registrations.
       }
     }
   }
 
-  private void answered(int event) {
+  private void updateStability(int event) {
     long nowNanos = history.timeNanos(event);
-    boolean isServed = history.type(event) == EventType.OK || saysGone(event);
-    if (!isServed || nowNanos - lastAnswerNanos > SILENCE_NANOS) {
-      calmSinceNanos = nowNanos;
+    boolean isServed = history.type(event) == EventType.OK || isNotFound(event);
+    if (!isServed || nowNanos - lastResponseNanos > MAX_RESPONSE_GAP_NANOS) {
+      stableSinceNanos = nowNanos;
     }
     if (isServed) {
-      lastAnswerNanos = nowNanos;
+      lastResponseNanos = nowNanos;
     }
   }
 
-  private boolean saysGone(int event) {
+  private boolean isNotFound(int event) {
     OperationError error = history.error(event);
-    return error != null && error.code().equals(GONE);
+    return error != null && error.code().equals(NOT_FOUND);
   }
 
-  private @Nullable Instance named(int invocation) {
+  private @Nullable Instance instanceOf(int invocation) {
     return history.value(invocation) instanceof Json.Text(String name) ? instances.get(name) : null;
   }
 
-  private void registered(int sent, int event, String name) {
+  private void onRegistered(int invocation, int event, String name) {
     Instance instance =
         new Instance(
             name,
-            Recorded.number(history, event, Recorded.REVISION),
-            TimeUnit.SECONDS.toNanos(Recorded.number(history, event, "ttlSeconds")));
-    instance.renewed(sent, history.timeNanos(sent));
-    instance.lastWordNanos = history.timeNanos(event);
+            RevisionHistory.number(history, event, RevisionHistory.REVISION),
+            TimeUnit.SECONDS.toNanos(RevisionHistory.number(history, event, "ttlSeconds")));
+    instance.recordRenewal(invocation, history.timeNanos(invocation));
+    instance.latestRenewalNanos = history.timeNanos(event);
     instances.put(name, instance);
   }
 
-  private void renewed(int sent, int event, Instance instance) {
-    if (saysGone(event) && isSafe(instance, event)) {
-      violated(
+  private void recordRenewal(int invocation, int event, Instance instance) {
+    if (isNotFound(event) && isLeaseGuaranteed(instance, event)) {
+      addViolation(
           RevisionAnomaly.LOST_LEASE,
           event,
-          "could not renew %s at %s, " + renewal(instance),
+          "could not renew %s at %s, " + describeLastRenewal(instance),
           instance);
     }
     if (history.type(event) == EventType.OK) {
-      instance.renewed(sent, history.timeNanos(sent));
+      instance.recordRenewal(invocation, history.timeNanos(invocation));
     }
-    instance.isSpeaking = false;
-    instance.lastWordNanos = history.timeNanos(event);
+    instance.isRenewalPending = false;
+    instance.latestRenewalNanos = history.timeNanos(event);
   }
 
-  private void recordChanges(int event, Part part) {
+  private void recordChanges(int event, RevisionBatch part) {
     part.changes()
         .forEach((name, value) -> {
           Instance instance = value.equals(Json.NULL) ? instances.get(name) : null;
-          if (instance != null && instance.revision < part.revision() && isSafe(instance, event)) {
-            violated(
+          if (instance != null
+              && instance.revision < part.revision()
+              && isLeaseGuaranteed(instance, event)) {
+            addViolation(
                 RevisionAnomaly.LOST_LEASE,
                 event,
-                "saw by %2$s that %1$s was removed, " + renewal(instance),
+                "saw by %2$s that %1$s was removed, " + describeLastRenewal(instance),
                 instance);
             instances.remove(name);
           }
         });
   }
 
-  private void read(int sent, int event, Map<String, Json> found) {
-    long revision = Recorded.number(history, event, Recorded.REVISION);
+  private void checkRead(int invocation, int event, Map<String, Json> found) {
+    long revision = RevisionHistory.number(history, event, RevisionHistory.REVISION);
     for (Instance instance : List.copyOf(instances.values())) {
       RevisionAnomaly kind = RevisionAnomaly.LINGERING_INSTANCE;
       String problem = null;
       if (!found.containsKey(instance.name)) {
-        if (instance.revision <= revision && isSafe(instance, event)) {
+        if (instance.revision <= revision && isLeaseGuaranteed(instance, event)) {
           kind = RevisionAnomaly.LOST_LEASE;
-          problem = "did not find %s at %s, " + renewal(instance);
-        } else if (!isSafe(instance, sent)
-            && history.timeNanos(sent) - instance.lastWordNanos > 2 * instance.ttlNanos) {
+          problem = "did not find %s at %s, " + describeLastRenewal(instance);
+        } else if (!isLeaseGuaranteed(instance, invocation)
+            && history.timeNanos(invocation) - instance.latestRenewalNanos
+                > 2 * instance.ttlNanos) {
           // No read is required to find it any more. Forget it, so that reads need not examine
           // every past instance.
           instances.remove(instance.name);
         }
-      } else if (instance.leftRevision != Write.UNKNOWN && revision >= instance.leftRevision) {
+      } else if (instance.leaveRevision != Write.UNKNOWN && revision >= instance.leaveRevision) {
         problem =
-            "found %s at %s, although it had deregistered at revision " + instance.leftRevision;
-      } else if (isLongGone(instance, sent)) {
+            "found %s at %s, although it had deregistered at revision " + instance.leaveRevision;
+      } else if (mustHaveExpired(instance, invocation)) {
         problem =
             "found %%s at %%s, although its last renewal was at %s with a time to live of %s"
-                .formatted(Times.moment(instance.lastWordNanos), Times.span(instance.ttlNanos));
+                .formatted(
+                    Times.instant(instance.latestRenewalNanos), Times.duration(instance.ttlNanos));
       }
       if (problem != null) {
-        violated(kind, event, problem, instance);
+        addViolation(kind, event, problem, instance);
         instances.remove(instance.name);
       }
     }
@@ -262,37 +270,37 @@ final class InstanceChecker {
   /**
    * Records a violation observed by the process of {@code event}.
    *
-   * @param what a format string whose arguments are the name of {@code instance} and the time
+   * @param format a format string whose arguments are the name of {@code instance} and the time
    */
-  private void violated(RevisionAnomaly kind, int event, String what, Instance instance) {
-    String moment = Times.moment(history.timeNanos(event));
-    String claim = "client " + history.process(event) + " " + what.formatted(instance.name, moment);
-    int other = instance.leave < 0 ? instance.lastRenewal : instance.leave;
+  private void addViolation(RevisionAnomaly kind, int event, String format, Instance instance) {
+    String time = Times.instant(history.timeNanos(event));
+    String claim = "client " + history.process(event) + " " + format.formatted(instance.name, time);
+    int other = instance.leaveInvocation < 0 ? instance.lastRenewal : instance.leaveInvocation;
     About about = About.NOTHING.withValue(instance.name, Json.NULL);
     violations.add(new InvariantViolation(kind, claim, about, other, history.counterpart(event)));
   }
 
   /** Returns whether {@code instance} is guaranteed to be registered until {@code event}. */
-  private boolean isSafe(Instance instance, int event) {
-    long slowNanos = (long) (instance.ttlNanos * (1 - PACE));
-    return !clocksAreWrong
-        && instance.leave < 0
-        && history.timeNanos(event) + slowNanos < instance.safeUntilNanos;
+  private boolean isLeaseGuaranteed(Instance instance, int event) {
+    long marginNanos = (long) (instance.ttlNanos * (1 - TRUSTED_TTL_FRACTION));
+    return !sawClockFault
+        && instance.leaveInvocation < 0
+        && history.timeNanos(event) + marginNanos < instance.guaranteedUntilNanos;
   }
 
-  private boolean isLongGone(Instance instance, int sent) {
-    return !clocksAreWrong
-        && faults == 0
-        && !instance.isSpeaking
-        && history.timeNanos(sent) - Math.max(calmSinceNanos, instance.lastWordNanos)
-            > 2 * instance.ttlNanos + PATIENCE_NANOS;
+  private boolean mustHaveExpired(Instance instance, int invocation) {
+    return !sawClockFault
+        && activeFaults == 0
+        && !instance.isRenewalPending
+        && history.timeNanos(invocation) - Math.max(stableSinceNanos, instance.latestRenewalNanos)
+            > 2 * instance.ttlNanos + EXPIRY_GRACE_NANOS;
   }
 
-  private String renewal(Instance instance) {
+  private String describeLastRenewal(Instance instance) {
     return "although client %d had renewed it at %s for %s"
         .formatted(
             history.process(instance.lastRenewal),
-            Times.moment(history.timeNanos(instance.lastRenewal)),
-            Times.span(instance.ttlNanos));
+            Times.instant(history.timeNanos(instance.lastRenewal)),
+            Times.duration(instance.ttlNanos));
   }
 }

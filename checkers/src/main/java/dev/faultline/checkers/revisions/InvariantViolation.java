@@ -2,7 +2,7 @@ package dev.faultline.checkers.revisions;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Witness;
+import dev.faultline.checkers.FindingFactory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,22 +32,23 @@ final class InvariantViolation extends RuntimeException {
   }
 
   /** Returns this violation with {@code symptom}, if there is one, in its kind and its claim. */
-  InvariantViolation showing(@Nullable WatchSymptom symptom) {
+  InvariantViolation withSymptom(@Nullable WatchSymptom symptom) {
     return symptom == null
         ? this
-        : new InvariantViolation(kind, claim + symptom.remark(), symptom.mark(about), events);
+        : new InvariantViolation(
+            kind, claim + symptom.claimSuffix(), symptom.applyTo(about), events);
   }
 
   boolean concernsProgress() {
-    return kind == RevisionAnomaly.UNASKED_PROGRESS || WatchSymptom.EARLY_PROGRESS.marks(about);
+    return kind == RevisionAnomaly.UNASKED_PROGRESS || WatchSymptom.EARLY_PROGRESS.matches(about);
   }
 
   /** Returns a value that is equal for violations of the same kind and symptom. */
-  Object identity() {
+  Object deduplicationKey() {
     return List.of(kind, about.which());
   }
 
-  Finding finding(Witness witness) {
+  Finding finding(FindingFactory witness) {
     return witness.violation(kind, "", claim, events).with(about);
   }
 }

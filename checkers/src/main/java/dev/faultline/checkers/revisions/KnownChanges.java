@@ -1,7 +1,7 @@
 package dev.faultline.checkers.revisions;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.revisions.Recorded.Read;
+import dev.faultline.checkers.revisions.RevisionHistory.Read;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,15 +23,20 @@ final class KnownChanges {
    *     watch
    * @param process the process of that operation
    * @param isWrite whether that operation is the write
-   * @param isEvent whether watches must deliver the change; false for a deletion whose key may
-   *     already have been absent
+   * @param mustBeDelivered whether watches must deliver the change; false for a deletion whose key
+   *     may already have been absent
    */
   record Change(
-      long revision, Json value, int invocation, int process, boolean isWrite, boolean isEvent) {}
+      long revision,
+      Json value,
+      int invocation,
+      int process,
+      boolean isWrite,
+      boolean mustBeDelivered) {}
 
   private final NavigableMap<Long, Map<String, Change>> byRevision = new TreeMap<>();
   private final SortedMap<String, NavigableMap<Long, Change>> byKey = new TreeMap<>();
-  private final Map<Long, Write> owners = new HashMap<>();
+  private final Map<Long, Write> writesByRevision = new HashMap<>();
 
   /** The write of each key-value pair. */
   private final Map<Map.Entry<String, Json>, Write> writers = new HashMap<>();
@@ -40,30 +45,30 @@ final class KnownChanges {
    * For each key, the writes after which it may disappear unacknowledged: leased writes and
    * indeterminate deletions.
    */
-  private final Map<String, List<Write>> ends = new HashMap<>();
+  private final Map<String, List<Write>> possibleDeleters = new HashMap<>();
 
   /** The first write that repeats a value of its key, or null if all values are unique. */
-  private @Nullable Write repetition;
+  private @Nullable Write duplicateWrite;
 
   /** Indexes {@code writes}. Their revisions are recorded later. */
   KnownChanges(List<Write> writes) {
     for (Write write : writes) {
       write.changes.forEach((key, value) -> {
-        if (write.mayEnd(key)) {
-          ends.computeIfAbsent(key, unused -> new ArrayList<>()).add(write);
+        if (write.mayDeleteSilently(key)) {
+          possibleDeleters.computeIfAbsent(key, unused -> new ArrayList<>()).add(write);
         }
         Write other = write.deletes(key) ? null : writers.putIfAbsent(Map.entry(key, value), write);
         if (other != null && other.hasFailed()) {
           writers.put(Map.entry(key, value), write); // A failed write may have been retried.
-        } else if (other != null && !write.hasFailed() && repetition == null) {
-          repetition = write;
+        } else if (other != null && !write.hasFailed() && duplicateWrite == null) {
+          duplicateWrite = write;
         }
       });
     }
   }
 
-  @Nullable Write repetition() {
-    return repetition;
+  @Nullable Write duplicateWrite() {
+    return duplicateWrite;
   }
 
   /**
@@ -74,8 +79,8 @@ final class KnownChanges {
     return writers.get(Map.entry(key, value));
   }
 
-  @Nullable Write owner(long revision) {
-    return owners.get(revision);
+  @Nullable Write writeAt(long revision) {
+    return writesByRevision.get(revision);
   }
 
   /**
@@ -88,10 +93,10 @@ final class KnownChanges {
    */
   boolean mayBeDeleted(String key, long revision, int before, @Nullable String prefix) {
     Change last = last(key, revision);
-    Write setter = last == null ? null : owners.get(last.revision());
+    Write setter = last == null ? null : writesByRevision.get(last.revision());
     return (setter != null && setter.isLeased)
-        || ends.getOrDefault(key, List.of()).stream()
-            .filter(write -> write.isUnlocated(before))
+        || possibleDeleters.getOrDefault(key, List.of()).stream()
+            .filter(write -> write.mayHaveAppliedBefore(before))
             .anyMatch(write -> write.isLeased || prefix == null || write.setsNothing(prefix));
   }
 
@@ -99,15 +104,15 @@ final class KnownChanges {
    * Returns an upper bound on how many times {@code key} can have been deleted without an
    * acknowledgement.
    */
-  long unansweredDeletions(String key) {
-    List<Write> ofKey = ends.getOrDefault(key, List.of());
+  long maxUnacknowledgedDeletions(String key) {
+    List<Write> ofKey = possibleDeleters.getOrDefault(key, List.of());
     boolean isLeased = ofKey.stream().anyMatch(write -> write.isLeased);
     return isLeased ? Long.MAX_VALUE : ofKey.size(); // A lease may expire at any time.
   }
 
   /** Records all changes of {@code write} at its revision. */
-  void happened(Write write) {
-    owners.put(write.revision, write);
+  void recordWrite(Write write) {
+    writesByRevision.put(write.revision, write);
     write.changes.forEach((key, value) ->
         add(
             key,
@@ -117,7 +122,7 @@ final class KnownChanges {
                 write.invocation,
                 write.process,
                 true,
-                write.surelyChanged(key))));
+                write.definitelyChanged(key))));
   }
 
   /** Records one change, which may be known only from a watch. */
@@ -134,8 +139,8 @@ final class KnownChanges {
    * Returns a change at {@code revision} that cannot belong to {@code write}, or null if there is
    * none.
    */
-  @Nullable Change otherThan(Write write, long revision) {
-    boolean isTaken = owners.containsKey(revision);
+  @Nullable Change conflictingChange(Write write, long revision) {
+    boolean isTaken = writesByRevision.containsKey(revision);
     return byRevision.getOrDefault(revision, Map.of()).entrySet().stream()
         .filter(at -> isTaken || !at.getValue().value().equals(write.changes.get(at.getKey())))
         .map(Map.Entry::getValue)
@@ -164,7 +169,7 @@ final class KnownChanges {
       if (!key.startsWith(read.prefix())) {
         break;
       }
-      Change last = read.found().containsKey(key) ? null : last(key, read.revision());
+      Change last = read.values().containsKey(key) ? null : last(key, read.revision());
       if (last != null && !last.value().equals(Json.NULL)) {
         changes.put(key, last);
       }

@@ -2,12 +2,12 @@ package dev.faultline.checkers.revisions;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Counted;
-import dev.faultline.checkers.Judgement;
+import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
-import dev.faultline.checkers.Witness;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -44,24 +44,24 @@ public final class RevisionChecker implements Checker {
   /** The function name of an operation that returns {@link WatchSegment}s. */
   public static final String POLL_WATCHES = "poll-watches";
 
-  private static final int SHOWN = 16;
+  private static final int MAX_REPORTED = 16;
 
-  private final boolean deletionsFind;
+  private final boolean deletedKeysExist;
 
   /** Creates a checker that allows deletions of absent keys. */
   public RevisionChecker() {
     this(false);
   }
 
-  private RevisionChecker(boolean deletionsFind) {
-    this.deletionsFind = deletionsFind;
+  private RevisionChecker(boolean deletedKeysExist) {
+    this.deletedKeysExist = deletedKeysExist;
   }
 
   /**
    * Returns a checker for histories in which every successful deletion removed an existing key.
    * This assumption lets it detect slightly more violations.
    */
-  public static RevisionChecker whereDeletionsFind() {
+  public static RevisionChecker assumingDeletedKeysExist() {
     return new RevisionChecker(true);
   }
 
@@ -78,59 +78,62 @@ public final class RevisionChecker implements Checker {
   @Override
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
-    Recorded recorded = new Recorded(recording.history());
+    RevisionHistory recorded = new RevisionHistory(recording.history());
     List<InvariantViolation> violations = new ArrayList<>();
-    String missing = judge(recorded, violations, startNanos + budget.time().toNanos());
-    Witness witness = new Witness(recording.history());
-    return new Judgement(
-            shown(violations).stream().map(broken -> broken.finding(witness)).toList(),
+    String inconclusiveReason =
+        checkAll(recorded, violations, startNanos + budget.time().toNanos());
+    FindingFactory witness = new FindingFactory(recording.history());
+    return new CheckOutcome(
+            selectReported(violations).stream()
+                .map(violation -> violation.finding(witness))
+                .toList(),
             "%s and %s agree on one sequence of revisions"
                 .formatted(
-                    Counted.of(recorded.watches.size(), "watch", "watches"),
-                    Counted.of(recorded.reads.size(), "read")),
-            missing)
+                    Plurals.of(recorded.watches.size(), "watch", "watches"),
+                    Plurals.of(recorded.reads.size(), "read")),
+            inconclusiveReason)
         .with("writes", recorded.writes.size())
         .with("watches", recorded.watches.size())
         .with("reads", recorded.reads.size())
-        .with("events", recorded.watches.stream().mapToLong(watch -> watch.parts().size()).sum())
+        .with("events", recorded.watches.stream().mapToLong(watch -> watch.batches().size()).sum())
         .with("violations", violations.size())
-        .by(NAME, startNanos, violations.size() - 1);
+        .toResult(NAME, startNanos, violations.size() - 1);
   }
 
   /**
    * Selects the violations to report: the first of each kind, and then the earliest others. Wrong
    * progress notifications come last, because a server that sends them does so in most runs.
    */
-  private static List<InvariantViolation> shown(List<InvariantViolation> violations) {
+  private static List<InvariantViolation> selectReported(List<InvariantViolation> violations) {
     List<InvariantViolation> ordered = new ArrayList<>(violations);
     ordered.sort(Comparator.comparing(InvariantViolation::concernsProgress));
     Set<Object> kinds = new HashSet<>();
     return Stream.concat(
-            ordered.stream().filter(each -> kinds.add(each.identity())).toList().stream(),
+            ordered.stream().filter(each -> kinds.add(each.deduplicationKey())).toList().stream(),
             ordered.stream())
         .distinct()
-        .limit(SHOWN)
+        .limit(MAX_REPORTED)
         .toList();
   }
 
   /** Adds to {@code violations}. Returns why the check is inconclusive, or null if it is not. */
-  private @Nullable String judge(
-      Recorded recorded, List<InvariantViolation> violations, long endNanos) {
-    if (!deletionsFind) {
-      Write.findVainDeletions(recorded.writes);
+  private @Nullable String checkAll(
+      RevisionHistory recorded, List<InvariantViolation> violations, long deadlineNanos) {
+    if (!deletedKeysExist) {
+      Write.markPossibleNoOpDeletions(recorded.writes);
     }
     KnownChanges known = new KnownChanges(recorded.writes);
-    Write repetition = known.repetition();
-    if (repetition != null) {
+    Write duplicateWrite = known.duplicateWrite();
+    if (duplicateWrite != null) {
       return "operation #%d repeats an earlier write; values must be unique so that each read identifies its write"
-          .formatted(repetition.invocation);
+          .formatted(duplicateWrite.invocation);
     }
-    boolean inTime = judge(recorded, known, violations, endNanos);
+    boolean inTime = checkAll(recorded, known, violations, deadlineNanos);
     if (recorded.writes.stream().anyMatch(write -> write.isLeased)) {
-      violations.addAll(InstanceChecker.judge(recorded));
+      violations.addAll(InstanceChecker.check(recorded));
     }
-    if (recorded.malformed >= 0) {
-      return "the result of operation #%d is malformed".formatted(recorded.malformed);
+    if (recorded.malformedEvent >= 0) {
+      return "the result of operation #%d is malformed".formatted(recorded.malformedEvent);
     }
     if (!inTime) {
       return "the check timed out; raise --check-time";
@@ -141,52 +144,74 @@ public final class RevisionChecker implements Checker {
   }
 
   /** Checks the writes, watches and reads. Returns false if the deadline passed first. */
-  private static boolean judge(
-      Recorded recorded, KnownChanges known, List<InvariantViolation> violations, long endNanos) {
+  private static boolean checkAll(
+      RevisionHistory recorded,
+      KnownChanges known,
+      List<InvariantViolation> violations,
+      long deadlineNanos) {
     WatchChecker watches = new WatchChecker(known, recorded);
     // After one violation, a watch would fail the later checks for the same reason.
-    Set<Recorded.Watch> refuted = Collections.newSetFromMap(new IdentityHashMap<>());
+    Set<RevisionHistory.Watch> failedWatches = Collections.newSetFromMap(new IdentityHashMap<>());
     boolean inTime =
-        judge(recorded.writes, write -> happened(write, known), violations, endNanos)
-            && judge(recorded.watches, unlessIn(refuted, WatchChecker::order), violations, endNanos)
+        checkAll(recorded.writes, write -> recordWrite(write, known), violations, deadlineNanos)
+            && checkAll(
+                recorded.watches,
+                skippingFailed(failedWatches, WatchChecker::checkOrder),
+                violations,
+                deadlineNanos)
             // Also infers revisions that the following checks need.
-            && judge(recorded.watches, watches::events, violations, endNanos)
-            && judge(recorded.watches, unlessIn(refuted, watches::missing), violations, endNanos)
-            && judge(recorded.watches, unlessIn(refuted, watches::previous), violations, endNanos)
-            && judge(recorded.reads, new ReadChecker(known)::judge, violations, endNanos);
+            && checkAll(recorded.watches, watches::checkEvents, violations, deadlineNanos)
+            && checkAll(
+                recorded.watches,
+                skippingFailed(failedWatches, watches::checkNoGaps),
+                violations,
+                deadlineNanos)
+            && checkAll(
+                recorded.watches,
+                skippingFailed(failedWatches, watches::checkPreviousValues),
+                violations,
+                deadlineNanos)
+            && checkAll(recorded.reads, new ReadChecker(known)::check, violations, deadlineNanos);
     if (!inTime) {
       return false;
     }
-    Sightings sightings = new Sightings(known, recorded.reads);
-    return judge(recorded.reads, sightings::outdated, violations, endNanos)
-        && judge(
+    InferredChanges inferredChanges = new InferredChanges(known, recorded.reads);
+    return checkAll(recorded.reads, inferredChanges::checkNotStale, violations, deadlineNanos)
+        && checkAll(
             recorded.watches,
-            unlessIn(refuted, watch -> sightings.missing(watch, recorded.compactions)),
+            skippingFailed(
+                failedWatches,
+                watch -> inferredChanges.checkDelivered(watch, recorded.compactions)),
             violations,
-            endNanos);
+            deadlineNanos);
   }
 
-  /** Returns a check that skips the watches in {@code refuted}, and adds those that fail it. */
-  private static Consumer<Recorded.Watch> unlessIn(
-      Set<Recorded.Watch> refuted, Consumer<Recorded.Watch> check) {
+  /**
+   * Returns a check that skips the watches in {@code failedWatches}, and adds those that fail it.
+   */
+  private static Consumer<RevisionHistory.Watch> skippingFailed(
+      Set<RevisionHistory.Watch> failedWatches, Consumer<RevisionHistory.Watch> check) {
     return watch -> {
-      if (refuted.add(watch)) {
+      if (failedWatches.add(watch)) {
         check.accept(watch);
-        refuted.remove(watch);
+        failedWatches.remove(watch);
       }
     };
   }
 
-  private static <T> boolean judge(
-      List<T> operations, Consumer<T> judge, List<InvariantViolation> violations, long endNanos) {
+  private static <T> boolean checkAll(
+      List<T> operations,
+      Consumer<T> check,
+      List<InvariantViolation> violations,
+      long deadlineNanos) {
     for (T operation : operations) {
-      if (System.nanoTime() > endNanos) {
+      if (System.nanoTime() > deadlineNanos) {
         return false;
       }
       try {
-        judge.accept(operation);
-      } catch (InvariantViolation broken) {
-        violations.add(broken);
+        check.accept(operation);
+      } catch (InvariantViolation violation) {
+        violations.add(violation);
       }
     }
     return true;
@@ -196,11 +221,11 @@ public final class RevisionChecker implements Checker {
    * Records an acknowledged write at its revision, or throws if that revision is duplicate or
    * stale.
    */
-  private static void happened(Write write, KnownChanges known) {
+  private static void recordWrite(Write write, KnownChanges known) {
     if (write.revision == Write.UNKNOWN) {
       return;
     }
-    Write other = known.owner(write.revision);
+    Write other = known.writeAt(write.revision);
     if (other != null) {
       throw new InvariantViolation(
           RevisionAnomaly.DUPLICATE_REVISION,
@@ -210,14 +235,14 @@ public final class RevisionChecker implements Checker {
           other.invocation,
           write.invocation);
     }
-    if (write.revision <= write.floor) {
+    if (write.revision <= write.revisionAtInvocation) {
       throw new InvariantViolation(
           RevisionAnomaly.STALE_REVISION,
           "client %d wrote at revision %d, although revision %d had been returned before the write began"
-              .formatted(write.process, write.revision, write.floor),
-          About.NOTHING.withRevisions(write.revision, write.floor),
+              .formatted(write.process, write.revision, write.revisionAtInvocation),
+          About.NOTHING.withRevisions(write.revision, write.revisionAtInvocation),
           write.invocation);
     }
-    known.happened(write);
+    known.recordWrite(write);
   }
 }

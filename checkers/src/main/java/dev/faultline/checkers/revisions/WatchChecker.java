@@ -4,9 +4,9 @@ import dev.faultline.checkers.About;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.revisions.KnownChanges.Change;
-import dev.faultline.checkers.revisions.Recorded.Part;
-import dev.faultline.checkers.revisions.Recorded.Watch;
-import dev.faultline.checkers.revisions.Write.Objection;
+import dev.faultline.checkers.revisions.RevisionHistory.RevisionBatch;
+import dev.faultline.checkers.revisions.RevisionHistory.Watch;
+import dev.faultline.checkers.revisions.Write.Contradiction;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 final class WatchChecker {
 
   private final KnownChanges known;
-  private final Recorded recorded;
+  private final RevisionHistory recorded;
 
   /** For each key, the number of deletions whose revision is known only from watches. */
-  private final Map<String, Integer> unanswered = new HashMap<>();
+  private final Map<String, Integer> unacknowledgedDeletions = new HashMap<>();
 
-  WatchChecker(KnownChanges known, Recorded recorded) {
+  WatchChecker(KnownChanges known, RevisionHistory recorded) {
     this.known = known;
     this.recorded = recorded;
   }
@@ -36,17 +36,17 @@ final class WatchChecker {
    * A progress notification for an earlier revision is redundant but allowed, unless a long-lived
    * watch would resume before its start revision because of it.
    */
-  static void order(Watch watch) {
+  static void checkOrder(Watch watch) {
     WatchSegment segment = watch.segment();
-    long last = watch.from() - 1;
+    long last = watch.firstRevision() - 1;
     long lastEvent = segment.lastEvent();
     @Nullable Map<String, Json> lastReported = segment.lastProgress() > lastEvent ? Map.of() : null;
-    InvariantViolation unaskedProgress = null;
-    for (Part part : watch.parts()) {
-      long revision = part.revision();
-      if (part.changes().isEmpty()) {
+    InvariantViolation progressBeforeStart = null;
+    for (RevisionBatch batch : watch.batches()) {
+      long revision = batch.revision();
+      if (batch.changes().isEmpty()) {
         if (watch.isLongLived() && revision < segment.start() - 1) {
-          unaskedProgress =
+          progressBeforeStart =
               new InvariantViolation(
                   RevisionAnomaly.UNASKED_PROGRESS,
                   "%s reported progress up to revision %d, although it started at revision %d"
@@ -59,54 +59,57 @@ final class WatchChecker {
         }
       } else if (revision < segment.start()) {
         boolean wasFuture = segment.createdAt() > 0 && segment.start() > segment.createdAt() + 1;
-        String how = ", although the watch started at revision " + segment.start();
-        throw violation(watch, part, RevisionAnomaly.UNASKED_CHANGE, how)
-            .showing(wasFuture ? WatchSymptom.FUTURE_START : null);
+        String detail = ", although the watch started at revision " + segment.start();
+        throw violation(watch, batch, RevisionAnomaly.UNASKED_CHANGE, detail)
+            .withSymptom(wasFuture ? WatchSymptom.FUTURE_START : null);
       } else if (revision <= last) {
         InvariantViolation violation =
             revision < last
                 ? violation(
-                    watch, part, RevisionAnomaly.DISORDERED_CHANGE, " after revision " + last)
+                    watch, batch, RevisionAnomaly.DISORDERED_CHANGE, " after revision " + last)
                 : violation(
-                    watch, part, RevisionAnomaly.REPEATED_CHANGE, again(lastReported, part));
-        throw violation.showing(
+                    watch,
+                    batch,
+                    RevisionAnomaly.REPEATED_CHANGE,
+                    describeRepeat(lastReported, batch));
+        throw violation.withSymptom(
             revision > lastEvent
                 ? WatchSymptom.EARLY_PROGRESS
-                : revision < lastEvent && isReplayed(watch, part) ? WatchSymptom.REPLAY : null);
+                : revision < lastEvent && isReplayed(watch, batch) ? WatchSymptom.REPLAY : null);
       } else {
         lastEvent = revision;
       }
       last = revision;
-      lastReported = part.changes();
+      lastReported = batch.changes();
     }
-    if (unaskedProgress != null) {
-      throw unaskedProgress; // A wrong event would have been more important.
+    if (progressBeforeStart != null) {
+      throw progressBeforeStart; // A wrong event would have been more important.
     }
   }
 
-  /** Returns whether {@code part} belongs to an earlier segment, or occurs twice in this one. */
-  private static boolean isReplayed(Watch watch, Part part) {
-    return part.revision() < watch.from()
-        || watch.parts().stream()
-                .filter(other -> other.revision() == part.revision())
-                .filter(other -> other.changes().equals(part.changes()))
+  /** Returns whether {@code batch} belongs to an earlier segment, or occurs twice in this one. */
+  private static boolean isReplayed(Watch watch, RevisionBatch batch) {
+    return batch.revision() < watch.firstRevision()
+        || watch.batches().stream()
+                .filter(other -> other.revision() == batch.revision())
+                .filter(other -> other.changes().equals(batch.changes()))
                 .count()
             > 1;
   }
 
   /**
-   * Describes how the revision of {@code part} was delivered again.
+   * Describes how the revision of {@code batch} was delivered again.
    *
    * @param before its changes in the preceding response; null if that is in an earlier segment
    */
-  private static String again(@Nullable Map<String, Json> before, Part part) {
+  private static String describeRepeat(@Nullable Map<String, Json> before, RevisionBatch batch) {
     if (before == null) {
       return " again";
     }
     if (before.isEmpty()) {
       return " after a progress notification for that revision";
     }
-    return Collections.disjoint(before.keySet(), part.changes().keySet())
+    return Collections.disjoint(before.keySet(), batch.changes().keySet())
         ? " in two parts"
         : " twice";
   }
@@ -115,97 +118,103 @@ final class WatchChecker {
    * Checks that each delivered event can have happened, and records the revisions that this
    * reveals.
    */
-  void events(Watch watch) {
-    for (Part part : watch.parts()) {
+  void checkEvents(Watch watch) {
+    for (RevisionBatch batch : watch.batches()) {
       // Handle puts first: they identify the revision's write, which explains its deletions.
-      part.changes()
+      batch
+          .changes()
           .forEach((key, value) -> {
             if (!value.equals(Json.NULL)) {
-              set(watch, part.revision(), key, value);
+              checkPut(watch, batch.revision(), key, value);
             }
           });
-      part.changes()
+      batch
+          .changes()
           .forEach((key, value) -> {
             if (value.equals(Json.NULL)) {
-              deleted(watch, part.revision(), key);
+              checkDeletion(watch, batch.revision(), key);
             }
           });
     }
   }
 
-  private void set(Watch watch, long revision, String key, Json value) {
+  private void checkPut(Watch watch, long revision, String key, Json value) {
     Write writer = known.writer(key, value);
     if (writer == null) {
       throw violation(
-          watch, revision, Map.of(key, value), garbage(", but no client wrote that value"), -1);
+          watch, revision, Map.of(key, value), garbageRead(", but no client wrote that value"), -1);
     }
-    Objection why = writer.objection(revision, revision, watch.completion());
-    boolean isLocated = writer.revision != Write.UNKNOWN;
-    Change other = isLocated ? null : known.otherThan(writer, revision);
-    if (why == null && other != null) {
-      why =
-          new Objection(
+    Contradiction contradiction = writer.contradiction(revision, revision, watch.completion());
+    boolean hasRevision = writer.revision != Write.UNKNOWN;
+    Change other = hasRevision ? null : known.conflictingChange(writer, revision);
+    if (contradiction == null && other != null) {
+      contradiction =
+          new Contradiction(
               RevisionAnomaly.WRONG_REVISION,
               ", but client %d wrote that value and the revision belongs to client %d"
                   .formatted(writer.process, other.process()));
     }
-    if (why != null) {
-      throw violation(watch, revision, Map.of(key, value), why, writer.invocation);
+    if (contradiction != null) {
+      throw violation(watch, revision, Map.of(key, value), contradiction, writer.invocation);
     }
-    if (!isLocated) {
+    if (!hasRevision) {
       writer.revision = revision;
-      known.happened(writer);
+      known.recordWrite(writer);
     }
   }
 
-  private void deleted(Watch watch, long revision, String key) {
-    Change there = known.at(revision, key);
-    if (there == null || !there.value().equals(Json.NULL)) {
-      Write owner = known.owner(revision);
-      Objection why = null;
+  private void checkDeletion(Watch watch, long revision, String key) {
+    Change atRevision = known.at(revision, key);
+    if (atRevision == null || !atRevision.value().equals(Json.NULL)) {
+      Write owner = known.writeAt(revision);
+      Contradiction contradiction = null;
       if (owner != null) {
-        why =
-            garbage(
+        contradiction =
+            garbageRead(
                 ", but client " + owner.process + "'s write at that revision did not delete it");
-      } else if (there != null
+      } else if (atRevision != null
           || !known.mayBeDeleted(key, revision, watch.completion(), watch.prefix())) {
-        why = garbage(", but no client deleted it");
-      } else if (unanswered.merge(key, 1, Integer::sum) > known.unansweredDeletions(key)) {
-        why =
-            new Objection(
+        contradiction = garbageRead(", but no client deleted it");
+      } else if (unacknowledgedDeletions.merge(key, 1, Integer::sum)
+          > known.maxUnacknowledgedDeletions(key)) {
+        contradiction =
+            new Contradiction(
                 RevisionAnomaly.WRONG_REVISION,
                 ", but every possible deletion has another revision");
       }
-      if (why != null) {
+      if (contradiction != null) {
         int other = owner == null ? -1 : owner.invocation;
-        throw violation(watch, revision, Map.of(key, Json.NULL), why, other);
+        throw violation(watch, revision, Map.of(key, Json.NULL), contradiction, other);
       }
     }
-    if (there == null || !there.isEvent()) {
+    if (atRevision == null || !atRevision.mustBeDelivered()) {
       known.add(
           key, new Change(revision, Json.NULL, watch.invocation(), watch.process(), false, true));
     }
   }
 
-  private static Objection garbage(String why) {
-    return new Objection(RevisionAnomaly.GARBAGE_READ, why);
+  private static Contradiction garbageRead(String reason) {
+    return new Contradiction(RevisionAnomaly.GARBAGE_READ, reason);
   }
 
   /** Checks that {@code watch} skipped no change. */
-  void missing(Watch watch) {
+  void checkNoGaps(Watch watch) {
     Map<Long, Map<String, Json>> reported = new HashMap<>();
-    for (Part part : watch.parts()) {
+    for (RevisionBatch batch : watch.batches()) {
       reported
-          .computeIfAbsent(part.revision(), unused -> new LinkedHashMap<>())
-          .putAll(part.changes());
+          .computeIfAbsent(batch.revision(), unused -> new LinkedHashMap<>())
+          .putAll(batch.changes());
     }
     known
-        .between(watch.from(), watch.through())
+        .between(watch.firstRevision(), watch.lastRevision())
         .forEach((revision, changes) -> {
-          Map<String, Json> there = reported.getOrDefault(revision, Map.of());
+          Map<String, Json> atRevision = reported.getOrDefault(revision, Map.of());
           changes.forEach((key, change) -> {
-            if (change.isEvent() && key.startsWith(watch.prefix()) && !there.containsKey(key)) {
-              throw missed(watch, key, change, there, symptom(watch, change, reported));
+            if (change.mustBeDelivered()
+                && key.startsWith(watch.prefix())
+                && !atRevision.containsKey(key)) {
+              throw missedChangeViolation(
+                  watch, key, change, atRevision, symptom(watch, change, reported));
             }
           });
         });
@@ -215,9 +224,9 @@ final class WatchChecker {
   private @Nullable WatchSymptom symptom(
       Watch watch, Change first, Map<Long, Map<String, Json>> reported) {
     long revision = first.revision();
-    Part next =
-        watch.parts().stream()
-            .filter(part -> part.revision() >= revision)
+    RevisionBatch next =
+        watch.batches().stream()
+            .filter(batch -> batch.revision() >= revision)
             .findFirst()
             .orElseThrow();
     if (next.changes().isEmpty()) {
@@ -227,66 +236,69 @@ final class WatchChecker {
     boolean lacksOnlyDeletions =
         known.between(revision, Math.max(revision, next.revision() - 1)).values().stream()
             .flatMap(changes -> changes.entrySet().stream())
-            .filter(each -> each.getValue().isEvent() && each.getKey().startsWith(watch.prefix()))
+            .filter(each ->
+                each.getValue().mustBeDelivered() && each.getKey().startsWith(watch.prefix()))
             .allMatch(each ->
                 each.getValue().revision() == revision
                     && (delivered.containsKey(each.getKey())
                         || each.getValue().value().equals(Json.NULL)));
     WatchSymptom symptom =
         lacksOnlyDeletions
-            ? recorded.compactions.ofMissingDeletion(watch, revision, revision)
+            ? recorded.compactions.missingDeletionSymptom(watch, revision, revision)
             : null;
     return symptom == null && delivered.isEmpty()
-        ? recorded.compactions.ofGap(watch, revision)
+        ? recorded.compactions.gapSymptom(watch, revision)
         : symptom;
   }
 
-  private static InvariantViolation missed(
+  private static InvariantViolation missedChangeViolation(
       Watch watch,
       String key,
       Change change,
-      Map<String, Json> there,
+      Map<String, Json> atRevision,
       @Nullable WatchSymptom symptom) {
-    String who = "which client " + change.process() + (change.isWrite() ? " made" : " saw");
-    boolean wentOn =
-        watch.parts().stream()
-            .anyMatch(part -> part.revision() > change.revision() && !part.changes().isEmpty());
+    String sourceClause =
+        "which client " + change.process() + (change.isWrite() ? " made" : " saw");
+    boolean deliveredLater =
+        watch.batches().stream()
+            .anyMatch(batch -> batch.revision() > change.revision() && !batch.changes().isEmpty());
     String claim;
-    if (!there.isEmpty()) {
+    if (!atRevision.isEmpty()) {
       claim =
           "delivered only part of revision %d: %s without the change to %s, %s"
-              .formatted(change.revision(), text(there), key, who);
-    } else if (wentOn) {
+              .formatted(change.revision(), text(atRevision), key, sourceClause);
+    } else if (deliveredLater) {
       claim =
           "from revision %d skipped the change to %s at revision %d, %s"
-              .formatted(watch.segment().start(), key, change.revision(), who);
+              .formatted(watch.segment().start(), key, change.revision(), sourceClause);
     } else {
       claim =
           "reported progress up to revision %d without the change to %s at revision %d, %s"
-              .formatted(watch.through(), key, change.revision(), who);
+              .formatted(watch.lastRevision(), key, change.revision(), sourceClause);
     }
     return new InvariantViolation(
-            there.isEmpty() || symptom != null
+            atRevision.isEmpty() || symptom != null
                 ? RevisionAnomaly.MISSED_CHANGE
                 : RevisionAnomaly.TORN_WRITE,
             watch.name() + " " + claim,
             About.NOTHING.withRevisions(change.revision()).withValue(key, change.value()),
             change.invocation(),
             watch.invocation())
-        .showing(symptom);
+        .withSymptom(symptom);
   }
 
   /** Checks the previous values that {@code watch} reported. */
-  void previous(Watch watch) {
-    Map<String, Json> held = new HashMap<>();
-    for (Part part : watch.parts()) {
-      Map<String, Json> previous = part.previous();
+  void checkPreviousValues(Watch watch) {
+    Map<String, Json> lastDelivered = new HashMap<>();
+    for (RevisionBatch batch : watch.batches()) {
+      Map<String, Json> previous = batch.previous();
       if (previous != null) {
-        for (String key : part.changes().keySet()) {
-          previous(watch, part, key, previous.getOrDefault(key, Json.NULL), held.get(key));
+        for (String key : batch.changes().keySet()) {
+          checkPreviousValues(
+              watch, batch, key, previous.getOrDefault(key, Json.NULL), lastDelivered.get(key));
         }
       }
-      held.putAll(part.changes());
+      lastDelivered.putAll(batch.changes());
     }
   }
 
@@ -294,51 +306,56 @@ final class WatchChecker {
    * Checks one previous value. It may be absent if the key did not exist or its history was
    * compacted.
    *
-   * @param held the key's last value according to this watch, or null if it delivered none
+   * @param lastDelivered the key's last value according to this watch, or null if it delivered none
    */
-  private void previous(Watch watch, Part part, String key, Json reported, @Nullable Json held) {
-    boolean isSilent = reported.equals(Json.NULL);
-    if (isSilent
-        && (held == null
-            || recorded.compactions.mayHaveReached(part.revision(), watch.completion()))) {
+  private void checkPreviousValues(
+      Watch watch, RevisionBatch batch, String key, Json reported, @Nullable Json lastDelivered) {
+    boolean isAbsent = reported.equals(Json.NULL);
+    if (isAbsent
+        && (lastDelivered == null
+            || recorded.compactions.mayHaveReached(batch.revision(), watch.completion()))) {
       return;
     }
-    Change last = known.last(key, part.revision() - 1);
-    Json expected = held != null ? held : last == null ? Json.NULL : last.value();
-    Write writer = isSilent ? null : known.writer(key, reported);
+    Change last = known.last(key, batch.revision() - 1);
+    Json expected = lastDelivered != null ? lastDelivered : last == null ? Json.NULL : last.value();
+    Write writer = isAbsent ? null : known.writer(key, reported);
     boolean isLater =
         writer != null
             && (writer.revision == Write.UNKNOWN
                 || (last != null
                     && writer.revision > last.revision()
-                    && writer.revision < part.revision()));
+                    && writer.revision < batch.revision()));
     // Without an earlier event of the key, the value may come from a write after the last known.
-    if (!reported.equals(expected) && (held != null || !isLater)) {
+    if (!reported.equals(expected) && (lastDelivered != null || !isLater)) {
       throw new InvariantViolation(
           RevisionAnomaly.WRONG_PREVIOUS_VALUE,
           "%s reported that %s was %s before revision %d, but it was %s"
-              .formatted(watch.name(), key, text(reported), part.revision(), text(expected)),
-          About.NOTHING.withRevisions(part.revision()).withValue(key, reported),
+              .formatted(watch.name(), key, text(reported), batch.revision(), text(expected)),
+          About.NOTHING.withRevisions(batch.revision()).withValue(key, reported),
           last == null ? -1 : last.invocation(),
           watch.invocation());
     }
   }
 
-  private static String text(Json held) {
-    return held.equals(Json.NULL) ? "absent" : JsonWriter.toString(held);
+  private static String text(Json value) {
+    return value.equals(Json.NULL) ? "absent" : JsonWriter.toString(value);
   }
 
   private static InvariantViolation violation(
-      Watch watch, Part part, RevisionAnomaly kind, String how) {
-    return violation(watch, part.revision(), part.changes(), new Objection(kind, how), -1);
+      Watch watch, RevisionBatch batch, RevisionAnomaly kind, String detail) {
+    return violation(watch, batch.revision(), batch.changes(), new Contradiction(kind, detail), -1);
   }
 
   private static InvariantViolation violation(
-      Watch watch, long revision, Map<String, Json> changes, Objection objection, int other) {
+      Watch watch,
+      long revision,
+      Map<String, Json> changes,
+      Contradiction contradiction,
+      int other) {
     return new InvariantViolation(
-        objection.kind(),
+        contradiction.kind(),
         "%s delivered %s at revision %d%s"
-            .formatted(watch.name(), text(changes), revision, objection.why()),
+            .formatted(watch.name(), text(changes), revision, contradiction.why()),
         About.NOTHING.withRevisions(revision).withValues(changes),
         other,
         watch.invocation());
@@ -349,7 +366,7 @@ final class WatchChecker {
         .map(change ->
             change.getValue().equals(Json.NULL)
                 ? "the deletion of " + change.getKey()
-                : ReadChecker.text(change.getKey(), change.getValue()))
+                : ReadChecker.describeEntry(change.getKey(), change.getValue()))
         .collect(Collectors.joining(", "));
   }
 }

@@ -49,7 +49,7 @@ public record WatchSegment(
   }
 
   /** Returns the first revision that the watch had yet to deliver when this segment began. */
-  public long from() {
+  public long firstRevision() {
     return Math.max(start, Math.max(lastEvent, lastProgress) + 1);
   }
 

@@ -26,25 +26,25 @@ enum WatchSymptom {
   FUTURE_START("future start revision", ", which was in the future when it was created");
 
   /** Part of the finding's identifier, so it must not be reworded. */
-  private final String which;
+  private final String id;
 
-  private final String remark;
+  private final String claimSuffix;
 
-  WatchSymptom(String which, String remark) {
-    this.which = which;
-    this.remark = remark;
+  WatchSymptom(String id, String claimSuffix) {
+    this.id = id;
+    this.claimSuffix = claimSuffix;
   }
 
   /** Returns the text to append to the claim of a finding. */
-  String remark() {
-    return remark;
+  String claimSuffix() {
+    return claimSuffix;
   }
 
-  About mark(About about) {
-    return about.withWhich(which);
+  About applyTo(About about) {
+    return about.withWhich(id);
   }
 
-  boolean marks(About about) {
-    return about.which().equals(which);
+  boolean matches(About about) {
+    return about.which().equals(id);
   }
 }

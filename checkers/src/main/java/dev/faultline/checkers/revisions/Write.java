@@ -26,7 +26,7 @@ final class Write {
   final Map<String, Json> changes;
 
   /** The highest revision returned to any client before this write began. */
-  final long floor;
+  final long revisionAtInvocation;
 
   /** Whether its keys are deleted when their lease expires. */
   final boolean isLeased;
@@ -38,20 +38,21 @@ final class Write {
   long revision;
 
   /** The deleted keys that may already have been absent, and so may not have changed. */
-  private Set<String> inVain = Set.of();
+  private Set<String> possiblyAbsentKeys = Set.of();
 
-  Write(History history, int invocation, long floor) {
-    int answer = history.counterpart(invocation);
-    boolean isOk = answer >= 0 && history.type(answer) == EventType.OK;
+  Write(History history, int invocation, long revisionAtInvocation) {
+    int completionIndex = history.counterpart(invocation);
+    boolean isOk = completionIndex >= 0 && history.type(completionIndex) == EventType.OK;
     this.invocation = invocation;
     this.process = history.process(invocation);
-    this.changes = Recorded.members(history.value(invocation));
-    this.floor = floor;
-    this.isLeased = history.f(invocation).equals(Recorded.LEASED_WRITE);
-    this.completion = answer < 0 ? Integer.MAX_VALUE : answer;
-    this.revision = isOk ? Recorded.number(history, answer, Recorded.REVISION) : UNKNOWN;
-    boolean isKnown = answer >= 0 && (!isOk || revision != UNKNOWN);
-    this.end = isKnown ? history.type(answer) : EventType.INFO;
+    this.changes = RevisionHistory.members(history.value(invocation));
+    this.revisionAtInvocation = revisionAtInvocation;
+    this.isLeased = history.f(invocation).equals(RevisionHistory.LEASED_WRITE);
+    this.completion = completionIndex < 0 ? Integer.MAX_VALUE : completionIndex;
+    this.revision =
+        isOk ? RevisionHistory.number(history, completionIndex, RevisionHistory.REVISION) : UNKNOWN;
+    boolean isKnown = completionIndex >= 0 && (!isOk || revision != UNKNOWN);
+    this.end = isKnown ? history.type(completionIndex) : EventType.INFO;
   }
 
   boolean hasFailed() {
@@ -62,7 +63,7 @@ final class Write {
    * Returns whether {@code key} may disappear unacknowledged after this write, through lease expiry
    * or an indeterminate deletion.
    */
-  boolean mayEnd(String key) {
+  boolean mayDeleteSilently(String key) {
     return isLeased || (end == EventType.INFO && deletes(key));
   }
 
@@ -70,8 +71,8 @@ final class Write {
     return Json.NULL.equals(changes.get(key));
   }
 
-  boolean surelyChanged(String key) {
-    return !inVain.contains(key);
+  boolean definitelyChanged(String key) {
+    return !possiblyAbsentKeys.contains(key);
   }
 
   /**
@@ -85,38 +86,38 @@ final class Write {
   /**
    * Returns whether this write may have taken effect before {@code event}, at an unknown revision.
    */
-  boolean isUnlocated(int event) {
+  boolean mayHaveAppliedBefore(int event) {
     return end == EventType.INFO && revision == UNKNOWN && invocation < event;
   }
 
   /** The reason why an observation of a write is impossible. */
-  record Objection(RevisionAnomaly kind, String why) {}
+  record Contradiction(RevisionAnomaly kind, String why) {}
 
   /**
    * Returns why this write cannot have been observed by {@code event} at a revision between {@code
    * from} and {@code through}, inclusive. Returns null if it can.
    */
-  @Nullable Objection objection(long from, long through, int event) {
+  @Nullable Contradiction contradiction(long from, long through, int event) {
     if (invocation > event) {
-      return new Objection(
+      return new Contradiction(
           RevisionAnomaly.GARBAGE_READ, ", before client " + process + " wrote it");
     }
     if (hasFailed()) {
-      return new Objection(
+      return new Contradiction(
           RevisionAnomaly.ABORTED_READ,
           ", but client " + process + "'s write of that value failed");
     }
     if (revision == UNKNOWN) {
-      return floor < through
+      return revisionAtInvocation < through
           ? null
-          : new Objection(
+          : new Contradiction(
               RevisionAnomaly.WRONG_REVISION,
               ", but client %d began that write after revision %d had been returned"
-                  .formatted(process, floor));
+                  .formatted(process, revisionAtInvocation));
     }
     return revision >= from && revision <= through
         ? null
-        : new Objection(
+        : new Contradiction(
             RevisionAnomaly.WRONG_REVISION,
             ", but client " + process + " wrote that value at revision " + revision);
   }
@@ -126,7 +127,7 @@ final class Write {
    * emits no event for these. A write that changes nothing returns the store's current revision,
    * which belongs to another write.
    */
-  static void findVainDeletions(List<Write> writes) {
+  static void markPossibleNoOpDeletions(List<Write> writes) {
     Map<String, List<Write>> byKey = new HashMap<>();
     for (Write write : writes) {
       write
@@ -134,39 +135,42 @@ final class Write {
           .keySet()
           .forEach(key -> byKey.computeIfAbsent(key, unused -> new ArrayList<>()).add(write));
     }
-    Map<Write, Set<String>> inVain = new HashMap<>();
+    Map<Write, Set<String>> possiblyAbsentKeys = new HashMap<>();
     byKey.forEach((key, ofKey) -> {
-      NavigableMap<Long, List<Write>> answered =
+      NavigableMap<Long, List<Write>> acknowledged =
           ofKey.stream()
               .filter(write -> write.revision != UNKNOWN)
               .collect(
                   Collectors.groupingBy(
                       write -> write.revision, TreeMap::new, Collectors.toList()));
-      List<Write> unsure = ofKey.stream().filter(write -> write.mayEnd(key)).toList();
+      List<Write> possibleDeleters =
+          ofKey.stream().filter(write -> write.mayDeleteSilently(key)).toList();
       ofKey.stream()
           .filter(write -> write.deletes(key) && !write.hasFailed())
-          .filter(write -> !write.surelyFinds(key, answered, unsure))
-          .forEach(write -> inVain.computeIfAbsent(write, unused -> new HashSet<>()).add(key));
+          .filter(write -> !write.keyDefinitelyExisted(key, acknowledged, possibleDeleters))
+          .forEach(write ->
+              possiblyAbsentKeys.computeIfAbsent(write, unused -> new HashSet<>()).add(key));
     });
     // Apply these last, because each decision above depends on the other writes.
-    inVain.forEach(Write::mayHaveDeletedInVain);
+    possiblyAbsentKeys.forEach(Write::markPossiblyAbsent);
   }
 
-  private boolean surelyFinds(
-      String key, NavigableMap<Long, List<Write>> answered, List<Write> unsure) {
-    Map.Entry<Long, List<Write>> before = answered.lowerEntry(revision);
+  private boolean keyDefinitelyExisted(
+      String key, NavigableMap<Long, List<Write>> acknowledged, List<Write> possibleDeleters) {
+    Map.Entry<Long, List<Write>> before = acknowledged.lowerEntry(revision);
     return before != null
-        && List.of(this).equals(answered.get(revision))
+        && List.of(this).equals(acknowledged.get(revision))
         && before.getValue().stream().noneMatch(last -> last.deletes(key))
-        && unsure.stream().noneMatch(other -> other != this && other.invocation < completion);
+        && possibleDeleters.stream()
+            .noneMatch(other -> other != this && other.invocation < completion);
   }
 
   /**
    * Records that {@code keys} may already have been absent. If they are all of its keys, the
    * write's revision becomes unknown.
    */
-  private void mayHaveDeletedInVain(Set<String> keys) {
-    inVain = keys;
+  private void markPossiblyAbsent(Set<String> keys) {
+    possiblyAbsentKeys = keys;
     if (keys.equals(changes.keySet())) {
       end = EventType.INFO;
       revision = UNKNOWN;

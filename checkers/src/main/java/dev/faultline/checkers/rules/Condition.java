@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Condition(String text) {
 
-  private static final Pattern FORM =
+  private static final Pattern SYNTAX =
       Pattern.compile("\\s*(<=|>=|!=|<|>|=)?\\s*(.*?)\\s*", Pattern.DOTALL);
 
   /**
@@ -24,34 +24,34 @@ public record Condition(String text) {
    */
   public Condition {
     Matcher parts = parts(text);
-    if (orders(parts) && number(parts.group(2)) == null) {
+    if (hasOrderingOperator(parts) && number(parts.group(2)) == null) {
       throw new IllegalArgumentException(
           "'" + text + "' needs a number after '" + parts.group(1) + "'");
     }
   }
 
   private static Matcher parts(String text) {
-    Matcher parts = FORM.matcher(text);
+    Matcher parts = SYNTAX.matcher(text);
     boolean unused = parts.matches(); // The pattern matches any single line.
     return parts;
   }
 
-  private static boolean orders(Matcher parts) {
+  private static boolean hasOrderingOperator(Matcher parts) {
     return parts.group(1) != null && parts.group(1).matches("[<>]=?");
   }
 
-  /** Returns whether {@code answer} satisfies this condition. */
-  public boolean holdsFor(Json answer) {
+  /** Returns whether {@code result} satisfies this condition. */
+  public boolean holdsFor(Json result) {
     Matcher parts = parts(text);
     String relation = parts.group(1) == null ? "=" : parts.group(1);
-    String description = describeAnswer(answer);
-    BigDecimal wanted = number(parts.group(2));
-    BigDecimal found = answer instanceof Json.Null ? null : number(description);
-    if (wanted == null || found == null) {
+    String description = formatResult(result);
+    BigDecimal expected = number(parts.group(2));
+    BigDecimal actual = result instanceof Json.Null ? null : number(description);
+    if (expected == null || actual == null) {
       boolean isSame = description.equals(parts.group(2));
       return relation.equals("!=") ? !isSame : relation.equals("=") && isSame;
     }
-    int order = found.compareTo(wanted);
+    int order = actual.compareTo(expected);
     return switch (relation) {
       case "<" -> order < 0;
       case "<=" -> order <= 0;
@@ -62,9 +62,9 @@ public record Condition(String text) {
     };
   }
 
-  /** Formats {@code answer} as it would be written in a condition, with strings unquoted. */
-  static String describeAnswer(Json answer) {
-    return answer instanceof Json.Text(String text) ? text.strip() : JsonWriter.toString(answer);
+  /** Formats {@code result} as it would be written in a condition, with strings unquoted. */
+  static String formatResult(Json result) {
+    return result instanceof Json.Text(String text) ? text.strip() : JsonWriter.toString(result);
   }
 
   private static @Nullable BigDecimal number(String text) {

@@ -1,15 +1,15 @@
 package dev.faultline.checkers.rules;
 
 import dev.faultline.checkers.About;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Witness;
+import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
-import dev.faultline.checkers.rules.RulesChecker.Breach;
+import dev.faultline.checkers.rules.RulesChecker.RuleAnomaly;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -31,10 +31,10 @@ final class OccurrenceCheck {
   private static final int MAX_OTHERS_NAMED = 5;
 
   /** A value that a list contains too often or too rarely. */
-  private record Offender(Breach kind, String value, int invocation, int count) {}
+  private record Offender(RuleAnomaly kind, String value, int invocation, int count) {}
 
   private final History history;
-  private final Witness witness;
+  private final FindingFactory witness;
   private final Occurrences condition;
 
   /** The invocation of each value's operation, in the order of the history. */
@@ -47,7 +47,7 @@ final class OccurrenceCheck {
    */
   OccurrenceCheck(History history, Occurrences condition) {
     this.history = history;
-    this.witness = new Witness(history);
+    this.witness = new FindingFactory(history);
     this.condition = condition;
     for (int event = 0; event < history.size(); event++) {
       if (history.type(event) == EventType.INVOKE
@@ -55,7 +55,7 @@ final class OccurrenceCheck {
           && history.f(event).equals(condition.operation())) {
         Json value = Members.member(history.value(event), condition.argument());
         if (value instanceof Json.Null
-            || invocations.put(Condition.describeAnswer(value), event) != null) {
+            || invocations.put(Condition.formatResult(value), event) != null) {
           throw new IllegalArgumentException(
               "%s #%d has no unique '%s'"
                   .formatted(condition.operation(), history.place(event), condition.argument()));
@@ -73,42 +73,45 @@ final class OccurrenceCheck {
    * Returns one finding for each kind of violation in the list that a query returned. It names the
    * earliest offending operation.
    *
-   * @param answer the completion of the query
+   * @param queryCompletion the completion of the query
    * @throws IllegalArgumentException if its result is not a list
    */
-  List<Finding> findings(String rule, int answer) {
-    Map<Breach, List<Offender>> byKind = new LinkedHashMap<>();
-    for (Offender offender : offenders(answer)) {
+  List<Finding> findings(String rule, int queryCompletion) {
+    Map<RuleAnomaly, List<Offender>> byKind = new LinkedHashMap<>();
+    for (Offender offender : offenders(queryCompletion)) {
       byKind.computeIfAbsent(offender.kind(), unused -> new ArrayList<>()).add(offender);
     }
-    return byKind.values().stream().map(alike -> finding(rule, answer, alike)).toList();
+    return byKind.values().stream()
+        .map(sameKind -> finding(rule, queryCompletion, sameKind))
+        .toList();
   }
 
-  private List<Offender> offenders(int answer) {
-    if (!(history.value(answer) instanceof Json.Array(List<Json> list))) {
-      throw new IllegalArgumentException("the result at " + witness.at(answer) + " is not a list");
+  private List<Offender> offenders(int queryCompletion) {
+    if (!(history.value(queryCompletion) instanceof Json.Array(List<Json> list))) {
+      throw new IllegalArgumentException(
+          "the result at " + witness.timeOf(queryCompletion) + " is not a list");
     }
     Map<String, Integer> counts = new HashMap<>();
-    list.forEach(element -> counts.merge(Condition.describeAnswer(element), 1, Integer::sum));
-    int asked = history.counterpart(answer);
+    list.forEach(element -> counts.merge(Condition.formatResult(element), 1, Integer::sum));
+    int queryInvocation = history.counterpart(queryCompletion);
     List<Offender> offenders = new ArrayList<>();
     for (Map.Entry<String, Integer> operation : invocations.entrySet()) {
       int invocation = operation.getValue();
-      if (invocation > answer) {
+      if (invocation > queryCompletion) {
         break;
       }
       int count = counts.getOrDefault(operation.getKey(), 0);
       EventType outcome = outcome(invocation);
-      Breach kind = null;
+      RuleAnomaly kind = null;
       if (count > 0 && outcome == EventType.FAIL) {
-        kind = Breach.REFUSED_BUT_APPLIED;
+        kind = RuleAnomaly.REFUSED_BUT_APPLIED;
       } else if (count > 1 && condition.forbidsDuplicates()) {
-        kind = Breach.DUPLICATE_EFFECT;
+        kind = RuleAnomaly.DUPLICATE_EFFECT;
       } else if (count == 0
           && condition.forbidsLoss()
           && outcome == EventType.OK
-          && history.counterpart(invocation) < asked) {
-        kind = Breach.LOST_EFFECT;
+          && history.counterpart(invocation) < queryInvocation) {
+        kind = RuleAnomaly.LOST_EFFECT;
       }
       if (kind != null) {
         offenders.add(new Offender(kind, operation.getKey(), invocation, count));
@@ -122,17 +125,17 @@ final class OccurrenceCheck {
     return completion < 0 ? EventType.INFO : history.type(completion);
   }
 
-  private Finding finding(String rule, int answer, List<Offender> offenders) {
+  private Finding finding(String rule, int queryCompletion, List<Offender> offenders) {
     Offender first = offenders.getFirst();
     int invocation = first.invocation();
     int completion = history.counterpart(invocation);
-    String fate =
+    String outcomeText =
         switch (outcome(invocation)) {
-          case OK -> "was acknowledged at " + witness.at(completion);
-          case FAIL -> "was refused at " + witness.at(completion);
-          case INFO, INVOKE -> "was sent once at " + witness.at(invocation);
+          case OK -> "was acknowledged at " + witness.timeOf(completion);
+          case FAIL -> "was refused at " + witness.timeOf(completion);
+          case INFO, INVOKE -> "was sent once at " + witness.timeOf(invocation);
         };
-    String seen =
+    String resultText =
         switch (first.count()) {
           case 0 -> "did not return it";
           case 1 -> "returned it";
@@ -145,14 +148,14 @@ final class OccurrenceCheck {
                 condition.operation(),
                 condition.argument(),
                 first.value(),
-                fate,
-                RulesChecker.request(history, answer),
-                seen,
-                witness.at(answer),
+                outcomeText,
+                RulesChecker.request(history, queryCompletion),
+                resultText,
+                witness.timeOf(queryCompletion),
                 rule);
     return witness
-        .finding(first.kind(), rule, first.kind().headline(sentence), invocation, answer)
-        .withLines(others(offenders.subList(1, offenders.size())))
+        .finding(first.kind(), rule, first.kind().headline(sentence), invocation, queryCompletion)
+        .withLines(describeOthers(offenders.subList(1, offenders.size())))
         .with(
             About.NOTHING
                 .withWhich(rule)
@@ -161,7 +164,7 @@ final class OccurrenceCheck {
                     Members.member(history.value(invocation), condition.argument())));
   }
 
-  private List<String> others(List<Offender> others) {
+  private List<String> describeOthers(List<Offender> others) {
     if (others.isEmpty()) {
       return List.of();
     }
@@ -176,7 +179,7 @@ final class OccurrenceCheck {
     return List.of(
         "The same result shows this for %s: %s%s"
             .formatted(
-                Counted.of(others.size(), "more operation"),
+                Plurals.of(others.size(), "more operation"),
                 named,
                 others.size() > MAX_OTHERS_NAMED ? ", ..." : "."));
   }

@@ -16,12 +16,12 @@ import java.util.regex.Pattern;
 public record Occurrences(
     String operation, String argument, boolean forbidsLoss, boolean forbidsDuplicates) {
 
-  private static final Pattern FORM =
+  private static final Pattern SYNTAX =
       Pattern.compile("\\s*each\\s+(\\S+)\\.([^\\s.]+)\\s+(exactly|at least|at most) once\\s*");
 
   /** Parses {@code condition}. Returns empty if it has another form. */
   public static Optional<Occurrences> parse(String condition) {
-    Matcher parts = FORM.matcher(condition);
+    Matcher parts = SYNTAX.matcher(condition);
     return parts.matches()
         ? Optional.of(
             new Occurrences(

@@ -2,13 +2,13 @@ package dev.faultline.checkers.rules;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Judgement;
+import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
-import dev.faultline.checkers.Witness;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
@@ -41,7 +41,7 @@ public final class RulesChecker implements Checker {
   private static final String FIELD = "field";
 
   /** The kinds of finding of this checker. */
-  public enum Breach implements Finding.Kind {
+  public enum RuleAnomaly implements Finding.Kind {
     WRONG_ANSWER("Rule violated"),
     /** A list lacks the value of an acknowledged operation. */
     LOST_EFFECT("Lost operation"),
@@ -52,7 +52,7 @@ public final class RulesChecker implements Checker {
 
     private final String title;
 
-    Breach(String title) {
+    RuleAnomaly(String title) {
       this.title = title;
     }
 
@@ -101,13 +101,13 @@ public final class RulesChecker implements Checker {
     Json meta = Objects.requireNonNullElse(history.meta(completion), Json.NULL);
     String field = Members.text(meta, FIELD);
     Condition condition = condition(history, completion);
-    Json answer = history.value(completion);
+    Json result = history.value(completion);
     return "%s returned %s, expected %s"
         .formatted(
             request(history, completion),
             Occurrences.parse(condition.text()).isPresent()
-                ? Counted.of(Members.elements(answer).size(), "value")
-                : (field.isEmpty() ? "" : field + "=") + Condition.describeAnswer(answer),
+                ? Plurals.of(Members.elements(result).size(), "value")
+                : (field.isEmpty() ? "" : field + "=") + Condition.formatResult(result),
             condition);
   }
 
@@ -119,7 +119,7 @@ public final class RulesChecker implements Checker {
   }
 
   private static Condition condition(History history, int completion) {
-    return new Condition(Condition.describeAnswer(history.value(history.counterpart(completion))));
+    return new Condition(Condition.formatResult(history.value(history.counterpart(completion))));
   }
 
   /**
@@ -147,98 +147,99 @@ public final class RulesChecker implements Checker {
   @Override
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
-    Reading reading = new Reading(recording.history());
-    long answers = reading.answers.values().stream().mapToLong(Long::longValue).sum();
-    List<String> silent =
-        reading.answers.entrySet().stream()
+    Evaluation evaluation = new Evaluation(recording.history());
+    long successfulQueries =
+        evaluation.successfulQueries.values().stream().mapToLong(Long::longValue).sum();
+    List<String> uncheckedRules =
+        evaluation.successfulQueries.entrySet().stream()
             .filter(rule -> rule.getValue() == 0)
             .map(Map.Entry::getKey)
-            .map(rule -> rule + reading.errors.getOrDefault(rule, ""))
+            .map(rule -> rule + evaluation.errors.getOrDefault(rule, ""))
             .toList();
-    String missing =
-        reading.unreadable != null
-            ? reading.unreadable
-            : reading.answers.isEmpty()
+    String inconclusiveReason =
+        evaluation.conditionError != null
+            ? evaluation.conditionError
+            : evaluation.successfulQueries.isEmpty()
                 ? "the history checks no rule: it has no '" + EXPECT + "' operations"
-                : silent.isEmpty()
-                    ? reading.unexercised()
-                    : "no query succeeded for rule " + String.join(", ", silent);
-    return new Judgement(
-            reading.broken.values().stream().flatMap(List::stream).toList(),
+                : uncheckedRules.isEmpty()
+                    ? evaluation.vacuousReason()
+                    : "no query succeeded for rule " + String.join(", ", uncheckedRules);
+    return new CheckOutcome(
+            evaluation.violations.values().stream().flatMap(List::stream).toList(),
             "%s held in %s"
                 .formatted(
-                    Counted.of(reading.answers.size(), "rule"),
-                    Counted.of(answers, "query", "queries")),
-            missing)
-        .with("rules", reading.answers.size())
-        .with("answers", answers)
-        .by(NAME, startNanos);
+                    Plurals.of(evaluation.successfulQueries.size(), "rule"),
+                    Plurals.of(successfulQueries, "query", "queries")),
+            inconclusiveReason)
+        .with("rules", evaluation.successfulQueries.size())
+        .with("answers", successfulQueries)
+        .toResult(NAME, startNanos);
   }
 
-  private static final class Reading {
-    private final Witness witness;
+  private static final class Evaluation {
+    private final FindingFactory witness;
     private final History history;
 
     /** The number of successful queries of each rule. */
-    private final Map<String, Long> answers = new LinkedHashMap<>();
+    private final Map<String, Long> successfulQueries = new LinkedHashMap<>();
 
     /** The last error of each rule's query, formatted for messages. */
     private final Map<String, String> errors = new HashMap<>();
 
     /** The findings of each violated rule, from its first wrong result. */
-    private final Map<String, List<Finding>> broken = new LinkedHashMap<>();
+    private final Map<String, List<Finding>> violations = new LinkedHashMap<>();
 
     private final Map<Occurrences, OccurrenceCheck> listChecks = new LinkedHashMap<>();
 
     /** The error message for an invalid condition, or null if all are valid. */
-    private @Nullable String unreadable;
+    private @Nullable String conditionError;
 
-    Reading(History history) {
+    Evaluation(History history) {
       this.history = history;
-      this.witness = new Witness(history);
+      this.witness = new FindingFactory(history);
       for (int event = 0; event < history.size(); event++) {
         if (history.process(event) != Event.NEMESIS) {
-          see(event);
+          observe(event);
         }
       }
     }
 
-    private void see(int event) {
+    private void observe(int event) {
       if (!history.f(event).equals(EXPECT)) {
         return;
       }
       String rule = witness.key(event);
-      answers.merge(rule, history.type(event) == EventType.OK ? 1L : 0L, Long::sum);
+      successfulQueries.merge(rule, history.type(event) == EventType.OK ? 1L : 0L, Long::sum);
       OperationError error = history.error(event);
       if (error != null) {
         errors.put(rule, " (" + (error.message().isEmpty() ? error.code() : error.message()) + ")");
       }
-      if (history.type(event) == EventType.OK && !broken.containsKey(rule)) {
+      if (history.type(event) == EventType.OK && !violations.containsKey(rule)) {
         try {
           List<Finding> findings = check(rule, condition(history, event), event);
           if (!findings.isEmpty()) {
-            broken.put(rule, findings);
+            violations.put(rule, findings);
           }
         } catch (IllegalArgumentException e) {
-          unreadable = "the rule " + rule + " has an invalid condition: " + e.getMessage();
+          conditionError = "the rule " + rule + " has an invalid condition: " + e.getMessage();
         }
       }
     }
 
-    private List<Finding> check(String rule, Condition condition, int answer) {
-      Optional<Occurrences> ofList = Occurrences.parse(condition.text());
-      if (ofList.isPresent()) {
+    private List<Finding> check(String rule, Condition condition, int completion) {
+      Optional<Occurrences> occurrences = Occurrences.parse(condition.text());
+      if (occurrences.isPresent()) {
         return listChecks
-            .computeIfAbsent(ofList.get(), each -> new OccurrenceCheck(history, each))
-            .findings(rule, answer);
+            .computeIfAbsent(occurrences.get(), each -> new OccurrenceCheck(history, each))
+            .findings(rule, completion);
       }
-      return condition.holdsFor(history.value(answer))
+      return condition.holdsFor(history.value(completion))
           ? List.of()
-          : List.of(finding(rule, condition, answer));
+          : List.of(finding(rule, condition, completion));
     }
 
     /** Returns why a condition on lists held trivially, or null if none did. */
-    @Nullable String unexercised() {
+    @Nullable String vacuousReason() {
       return listChecks.entrySet().stream()
           .filter(each -> !each.getValue().hasAcknowledged())
           .map(each ->
@@ -247,15 +248,21 @@ public final class RulesChecker implements Checker {
           .orElse(null);
     }
 
-    private Finding finding(String rule, Condition condition, int answer) {
+    private Finding finding(String rule, Condition condition, int completion) {
       String sentence =
           "%s (rule %s, %s at %s)"
               .formatted(
-                  describe(history, answer), rule, witness.client(answer), witness.at(answer));
-      ViolationWindow window = new ViolationWindow(history, answer);
+                  describe(history, completion),
+                  rule,
+                  witness.client(completion),
+                  witness.timeOf(completion));
+      ViolationWindow window = new ViolationWindow(history, completion);
       return witness
           .finding(
-              Breach.WRONG_ANSWER, rule, Breach.WRONG_ANSWER.headline(sentence), window.events())
+              RuleAnomaly.WRONG_ANSWER,
+              rule,
+              RuleAnomaly.WRONG_ANSWER.headline(sentence),
+              window.events())
           .withLines(window.lines())
           .with(About.NOTHING.withWhich(condition + " (" + rule + ")"));
     }

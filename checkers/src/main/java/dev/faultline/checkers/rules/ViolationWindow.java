@@ -1,7 +1,7 @@
 package dev.faultline.checkers.rules;
 
-import dev.faultline.checkers.Counted;
-import dev.faultline.checkers.Witness;
+import dev.faultline.checkers.FindingFactory;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class ViolationWindow {
   private final int violation;
 
   /** The invocation of the last query that satisfied the rule, or -1. */
-  private final int held;
+  private final int lastPassingQuery;
 
   /** The invocations of the operations that were open, most suspicious first. */
   private final List<Integer> open = new ArrayList<>();
@@ -37,11 +37,11 @@ final class ViolationWindow {
   ViolationWindow(History history, int violation) {
     this.history = history;
     this.violation = violation;
-    this.held = lastHeld();
+    this.lastPassingQuery = findLastPassingQuery();
     for (int event = violation - 1; event >= 0; event--) {
       if (history.type(event) == EventType.INVOKE && !isQuery(event)) {
         int end = history.counterpart(event);
-        if (end < 0 || end > held) {
+        if (end < 0 || end > lastPassingQuery) {
           open.add(event);
         } else if (history.type(end) == EventType.INFO) {
           earlierUnknown.add(event);
@@ -51,15 +51,15 @@ final class ViolationWindow {
     open.sort(RulesChecker.mostSuspiciousFirst(history));
   }
 
-  private int lastHeld() {
-    Witness witness = new Witness(history);
-    int asked = history.counterpart(violation);
-    for (int event = asked - 1; event >= 0; event--) {
+  private int findLastPassingQuery() {
+    FindingFactory witness = new FindingFactory(history);
+    int queryInvocation = history.counterpart(violation);
+    for (int event = queryInvocation - 1; event >= 0; event--) {
       int end = history.counterpart(event);
       if (history.type(event) == EventType.INVOKE
           && isQuery(event)
           && end >= 0
-          && end < asked
+          && end < queryInvocation
           && history.type(end) == EventType.OK
           && witness.key(event).equals(witness.key(violation))) {
         return event;
@@ -76,26 +76,29 @@ final class ViolationWindow {
   int[] events() {
     Stream<Integer> suspects = (open.isEmpty() ? earlierUnknown : open).stream();
     return IntStream.concat(
-            suspects.limit(MAX_SUSPECTS).mapToInt(Integer::intValue), IntStream.of(held, violation))
+            suspects.limit(MAX_SUSPECTS).mapToInt(Integer::intValue),
+            IntStream.of(lastPassingQuery, violation))
         .toArray();
   }
 
   /** Describes the period and its operations. */
   List<String> lines() {
-    Witness witness = new Witness(history);
+    FindingFactory witness = new FindingFactory(history);
     List<String> lines = new ArrayList<>();
     lines.add(
-        held < 0
+        lastPassingQuery < 0
             ? "The rule first failed at %s; no earlier query had shown it to hold."
-                .formatted(witness.at(violation))
+                .formatted(witness.timeOf(violation))
             : "The rule last held at %s and first failed at %s."
-                .formatted(witness.at(history.counterpart(held)), witness.at(violation)));
-    String period = held < 0 ? "until then" : "in between";
+                .formatted(
+                    witness.timeOf(history.counterpart(lastPassingQuery)),
+                    witness.timeOf(violation)));
+    String period = lastPassingQuery < 0 ? "until then" : "in between";
     lines.add(
         open.isEmpty()
             ? "No other operation was open " + period + "."
             : "%s open %s. The history does not show which, if any, is the cause."
-                .formatted(Counted.of(open.size(), "operation was", "operations were"), period));
+                .formatted(Plurals.of(open.size(), "operation was", "operations were"), period));
     if (open.size() > MAX_SUSPECTS) {
       lines.add(
           "The evidence has %d of them: those with an unknown outcome, then the slowest."
@@ -105,7 +108,7 @@ final class ViolationWindow {
       lines.add(
           "%s with an unknown outcome may also have taken effect then; the latest is #%d."
               .formatted(
-                  Counted.of(earlierUnknown.size(), "earlier operation"),
+                  Plurals.of(earlierUnknown.size(), "earlier operation"),
                   history.place(earlierUnknown.getFirst())));
     }
     return lines;

@@ -19,7 +19,7 @@ public final class FrequentErrors {
    * Returns the errors of {@code events} that have the most frequent code, or empty if no event has
    * an error. Of equally frequent codes, the one that occurs first is chosen.
    */
-  public static Optional<List<OperationError>> among(History history, IntStream events) {
+  public static Optional<List<OperationError>> mostFrequent(History history, IntStream events) {
     Map<String, List<OperationError>> byCode = new LinkedHashMap<>();
     events.forEachOrdered(event -> {
       OperationError error = history.error(event);

@@ -26,7 +26,7 @@ public record RequestRate(long planned, long reached, long succeeded, boolean is
    * The fraction of the planned rate that counts as reaching it. Operations are scheduled at
    * random, so a small shortfall is normal.
    */
-  private static final double ENOUGH = 0.9;
+  private static final double ON_TARGET_FRACTION = 0.9;
 
   /**
    * The minimum fraction of the planned operations that must succeed.
@@ -38,7 +38,7 @@ public record RequestRate(long planned, long reached, long succeeded, boolean is
    * little besides stale reads. The threshold is not higher because a slow system still deserves a
    * verdict.
    */
-  private static final double MIN_SHARE = 0.01;
+  private static final double MIN_SUCCESS_FRACTION = 0.01;
 
   /**
    * Returns the rates of a run, or empty if its history does not record the planned rate and the
@@ -54,12 +54,12 @@ public record RequestRate(long planned, long reached, long succeeded, boolean is
         || !(main.get().value().members().get("rate") instanceof Json.Int(long planned))) {
       return Optional.empty();
     }
-    long asked = 0;
+    long invocations = 0;
     long succeeded = 0;
     for (int i = main.get().event(); i < heal.get().event(); i++) {
       if (history.process(i) != Event.NEMESIS) {
-        asked += history.type(i) == EventType.INVOKE ? 1 : 0;
-        succeeded += isAnswer(history, i) ? 1 : 0;
+        invocations += history.type(i) == EventType.INVOKE ? 1 : 0;
+        succeeded += isInformative(history, i) ? 1 : 0;
       }
     }
     double seconds =
@@ -67,16 +67,16 @@ public record RequestRate(long planned, long reached, long succeeded, boolean is
     return Optional.of(
         new RequestRate(
             planned,
-            Math.round(asked / seconds),
+            Math.round(invocations / seconds),
             succeeded,
-            succeeded < MIN_SHARE * planned * seconds));
+            succeeded < MIN_SUCCESS_FRACTION * planned * seconds));
   }
 
   /**
    * Returns whether the event is an informative response. A failed comparison reveals as much as a
    * successful one.
    */
-  private static boolean isAnswer(History history, int event) {
+  private static boolean isInformative(History history, int event) {
     OperationError error = history.error(event);
     return history.type(event) == EventType.OK
         || (error != null && error.code().equals(OperationError.COMPARE_FAILED));
@@ -84,6 +84,6 @@ public record RequestRate(long planned, long reached, long succeeded, boolean is
 
   /** Returns whether the achieved rate is clearly below the planned rate. */
   public boolean isShort() {
-    return reached < ENOUGH * planned;
+    return reached < ON_TARGET_FRACTION * planned;
   }
 }

@@ -4,9 +4,9 @@ import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
@@ -47,7 +47,7 @@ public final class StatsChecker implements Checker {
 
   public static final String NAME = "stats";
 
-  private static final int LONGEST_MESSAGE = 160;
+  private static final int MAX_MESSAGE_LENGTH = 160;
 
   private final List<String> requestedFaults;
 
@@ -73,20 +73,20 @@ public final class StatsChecker implements Checker {
     Map<String, OutcomeCounts> byFunction = OutcomeCounts.byFunction(history);
     OutcomeCounts all =
         byFunction.values().stream().reduce(OutcomeCounts.NONE, OutcomeCounts::plus);
-    Vacuity vacuity = new Vacuity(history, FaultWindows.of(history));
-    List<String> reasons = vacuity.reasons(requestedFaults);
+    VacuousRunCheck vacuousRunCheck = new VacuousRunCheck(history, FaultWindows.of(history));
+    List<String> reasons = vacuousRunCheck.reasons(requestedFaults);
     String reason = String.join("; ", reasons);
     return new CheckResult(
         name(),
         reasons.isEmpty() ? Verdict.valid() : Verdict.unknown(reason),
-        "operations " + all.words() + (reasons.isEmpty() ? "" : "; " + reason),
-        vacuity.isOfCommands() ? List.of() : neverOk(byFunction),
+        "operations " + all.format() + (reasons.isEmpty() ? "" : "; " + reason),
+        vacuousRunCheck.usesTestCommands() ? List.of() : neverSucceededWarnings(byFunction),
         details(byFunction, all),
         System.nanoTime() - startNanos,
         0);
   }
 
-  private static List<Finding> neverOk(Map<String, OutcomeCounts> byFunction) {
+  private static List<Finding> neverSucceededWarnings(Map<String, OutcomeCounts> byFunction) {
     return byFunction.entrySet().stream()
         .filter(entry -> entry.getValue().ok() == 0)
         .map(entry ->
@@ -96,7 +96,7 @@ public final class StatsChecker implements Checker {
                     Warning.NEVER_OK.headline(
                         "%s was attempted %s without success"
                             .formatted(
-                                entry.getKey(), Counted.of(entry.getValue().total(), "time"))),
+                                entry.getKey(), Plurals.of(entry.getValue().total(), "time"))),
                     null,
                     List.of(),
                     List.of())
@@ -114,35 +114,35 @@ public final class StatsChecker implements Checker {
     return new Json.Obj(details);
   }
 
-  private static final class Vacuity {
+  private static final class VacuousRunCheck {
 
     private final History history;
     private final FaultWindows faults;
     private final List<String> reasons = new ArrayList<>();
 
-    Vacuity(History history, FaultWindows faults) {
+    VacuousRunCheck(History history, FaultWindows faults) {
       this.history = history;
       this.faults = faults;
     }
 
     List<String> reasons(List<String> requestedFaults) {
       if (!anyOk(0, history.size())) {
-        reasons.add("no operation succeeded" + mostMet(history.size(), false));
-      } else if (!isOfCommands()) {
-        beforeTheFaults();
+        reasons.add("no operation succeeded" + frequentErrorSuffix(history.size(), false));
+      } else if (!usesTestCommands()) {
+        checkSuccessBeforeFaults();
         faults
             .phase(Phase.RECOVERED)
             .filter(phase -> !anyOk(phase.event(), history.size()))
             .map(phase ->
-                "no operation succeeded after the recovery at " + Times.moment(phase.timeNanos()))
+                "no operation succeeded after the recovery at " + Times.instant(phase.timeNanos()))
             .ifPresent(reasons::add);
         RequestRate.of(history)
             .filter(RequestRate::isTooLow)
-            .map(this::tooLow)
+            .map(this::describeLowRate)
             .ifPresent(reasons::add);
       }
-      ineffectiveFaults();
-      plannedFaults();
+      checkIneffectiveFaults();
+      checkPlannedFaults();
       List<String> omitted = new ArrayList<>(requestedFaults);
       omitted.removeAll(faults.plannedFaults());
       if (!omitted.isEmpty() && faults.phase(Phase.MAIN).isPresent()) {
@@ -155,7 +155,7 @@ public final class StatsChecker implements Checker {
      * Returns whether the clients are test commands. These may last for the whole run, and report
      * their own success.
      */
-    boolean isOfCommands() {
+    boolean usesTestCommands() {
       return faults
           .phase(Phase.MAIN)
           .map(main -> Members.member(main.value(), "rate").equals(Json.of(0)))
@@ -166,7 +166,7 @@ public final class StatsChecker implements Checker {
      * Requires that the system worked before the first fault. Injecting faults into a system that
      * never worked proves nothing.
      */
-    private void beforeTheFaults() {
+    private void checkSuccessBeforeFaults() {
       Optional<FaultWindow> first = faults.windows().stream().findFirst();
       int end = first.map(FaultWindow::startEvent).orElse(history.size());
       boolean served = anyOk(0, end);
@@ -182,9 +182,9 @@ public final class StatsChecker implements Checker {
                       .map(fault ->
                           " before the first fault (%s, %s) at %s"
                               .formatted(
-                                  fault.id(), fault.fault(), Times.moment(fault.startNanos())))
+                                  fault.id(), fault.fault(), Times.instant(fault.startNanos())))
                       .orElse(""),
-                  mostMet(end, served)));
+                  frequentErrorSuffix(end, served)));
     }
 
     /** Returns whether the faults were all over before there was a write that they could lose. */
@@ -198,34 +198,39 @@ public final class StatsChecker implements Checker {
           && OutcomeCounts.ofWrites(history, end, history.size()).total() > 0;
     }
 
-    private String tooLow(RequestRate rate) {
+    private String describeLowRate(RequestRate rate) {
       return String.format(
           Locale.ROOT,
           "only %,d operations succeeded before healing, at a target rate of %,d per second, which is too few to find bugs%s",
           rate.succeeded(),
           rate.planned(),
-          mostMet(history.size(), false).replaceFirst("^: ", "; "));
+          frequentErrorSuffix(history.size(), false).replaceFirst("^: ", "; "));
     }
 
-    private void ineffectiveFaults() {
+    private void checkIneffectiveFaults() {
       for (FaultWindow window : faults.windows()) {
         if (window.effect() == FaultWindow.Effect.INEFFECTIVE) {
-          String what = window.detail().isEmpty() ? "" : ", " + window.detail();
+          String detailSuffix = window.detail().isEmpty() ? "" : ", " + window.detail();
           reasons.add(
               "fault %s (%s%s) had no effect%s"
-                  .formatted(window.id(), window.fault(), what, because(List.of(window))));
+                  .formatted(
+                      window.id(),
+                      window.fault(),
+                      detailSuffix,
+                      observationSuffix(List.of(window))));
         }
       }
     }
 
-    private void plannedFaults() {
+    private void checkPlannedFaults() {
       for (String kind : faults.plannedFaults()) {
         List<FaultWindow> windows =
             faults.windows().stream().filter(window -> window.fault().equals(kind)).toList();
         if (windows.isEmpty()) {
           reasons.add("the planned fault " + kind + " never began");
-        } else if (windows.stream().noneMatch(Vacuity::wasApplied)) {
-          reasons.add("the planned fault " + kind + " never took effect" + because(windows));
+        } else if (windows.stream().noneMatch(VacuousRunCheck::wasApplied)) {
+          reasons.add(
+              "the planned fault " + kind + " never took effect" + observationSuffix(windows));
         }
       }
     }
@@ -242,20 +247,20 @@ public final class StatsChecker implements Checker {
      * Returns a colon and the nemesis's most frequent observation about {@code windows}, or an
      * empty string if there is none.
      */
-    private String because(List<FaultWindow> windows) {
-      Map<String, Integer> times = new LinkedHashMap<>();
+    private String observationSuffix(List<FaultWindow> windows) {
+      Map<String, Integer> counts = new LinkedHashMap<>();
       windows.stream()
           .filter(FaultWindow::isStopped)
-          .map(this::seenSinceItBegan)
-          .filter(seen -> !seen.isEmpty())
-          .forEach(seen -> times.merge(seen, 1, Integer::sum));
-      return times.entrySet().stream()
+          .map(this::observationSinceStart)
+          .filter(observation -> !observation.isEmpty())
+          .forEach(observation -> counts.merge(observation, 1, Integer::sum));
+      return counts.entrySet().stream()
           .max(Map.Entry.comparingByValue())
-          .map(most ->
-              most.getValue() == windows.size()
-                  ? ": " + most.getKey()
+          .map(mostFrequent ->
+              mostFrequent.getValue() == windows.size()
+                  ? ": " + mostFrequent.getKey()
                   : ": %s (%s of %s times)"
-                      .formatted(most.getKey(), most.getValue(), windows.size()))
+                      .formatted(mostFrequent.getKey(), mostFrequent.getValue(), windows.size()))
           .orElse("");
     }
 
@@ -263,21 +268,22 @@ public final class StatsChecker implements Checker {
      * Returns the observation in a fault's stop event, without the prefix that repeats its start
      * event, such as which node was leader.
      */
-    private String seenSinceItBegan(FaultWindow window) {
+    private String observationSinceStart(FaultWindow window) {
       String before = Members.text(history.value(window.startEvent()), "seen") + "; ";
-      String seen = Members.text(history.value(window.stopEvent()), "seen");
-      return seen.startsWith(before) ? seen.substring(before.length()) : seen;
+      String observation = Members.text(history.value(window.stopEvent()), "seen");
+      return observation.startsWith(before) ? observation.substring(before.length()) : observation;
     }
 
     /**
      * Returns a colon and the most frequent error of the operations before the event {@code end},
      * or an empty string if there is none.
      */
-    private String mostMet(int end, boolean ofWrites) {
+    private String frequentErrorSuffix(int end, boolean writesOnly) {
       IntStream events =
           IntStream.range(0, end)
-              .filter(i -> ofWrites ? OutcomeCounts.isWrite(history, i) : history.process(i) >= 0);
-      return FrequentErrors.among(history, events)
+              .filter(
+                  i -> writesOnly ? OutcomeCounts.isWrite(history, i) : history.process(i) >= 0);
+      return FrequentErrors.mostFrequent(history, events)
           .map(errors ->
               String.format(
                   Locale.ROOT,
@@ -299,7 +305,7 @@ public final class StatsChecker implements Checker {
               .replaceFirst(" (Name resolution delay |\\[(closed|buffered_nanos)=).*", "");
       return line.isBlank() || line.equals(error.code())
           ? ""
-          : " (" + line.substring(0, Math.min(line.length(), LONGEST_MESSAGE)) + ")";
+          : " (" + line.substring(0, Math.min(line.length(), MAX_MESSAGE_LENGTH)) + ")";
     }
 
     private boolean anyOk(int from, int to) {

@@ -19,10 +19,12 @@ record Access(int transaction, int read, int written) {
   /** Returns the accesses to each key in transaction order, omitting failed transactions. */
   static List<List<Access>> byKey(Transactions transactions) {
     List<List<Access>> all =
-        Stream.<List<Access>>generate(ArrayList::new).limit(transactions.versions.keys()).toList();
-    for (int op = 0; op < transactions.operations(); op++) {
+        Stream.<List<Access>>generate(ArrayList::new)
+            .limit(transactions.versions.keyCount())
+            .toList();
+    for (int op = 0; op < transactions.operationCount(); op++) {
       int t = transactions.transactionOf(op);
-      if (!transactions.get(t).isFailed() && transactions.isFirst(op)) {
+      if (!transactions.get(t).isFailed() && transactions.isFirstAccess(op)) {
         all.get(transactions.key(op)).add(of(t, op, transactions));
       }
     }
@@ -30,18 +32,21 @@ record Access(int transaction, int read, int written) {
   }
 
   private static Access of(int t, int first, Transactions transactions) {
-    int read = transactions.isRead(first) ? transactions.seen(first) : NONE;
+    int read = transactions.isRead(first) ? transactions.versionRead(first) : NONE;
     int written = NONE;
-    for (int op = first; op < transactions.end(t); op++) {
+    for (int op = first; op < transactions.endOperation(t); op++) {
       if (transactions.isWrite(op) && transactions.key(op) == transactions.key(first)) {
         written = transactions.value(op);
       }
     }
-    return new Access(t, known(read, transactions.versions), known(written, transactions.versions));
+    return new Access(
+        t,
+        unlessAmbiguous(read, transactions.versions),
+        unlessAmbiguous(written, transactions.versions));
   }
 
   /** Maps a version that was written more than once to {@code NONE}, because it is ambiguous. */
-  private static int known(int version, VersionTable versions) {
+  private static int unlessAmbiguous(int version, VersionTable versions) {
     return version == NONE || versions.isAmbiguous(version) ? NONE : version;
   }
 
@@ -50,7 +55,7 @@ record Access(int transaction, int read, int written) {
     return read == NONE && written == NONE;
   }
 
-  int left() {
+  int finalVersion() {
     return written == NONE ? read : written;
   }
 }

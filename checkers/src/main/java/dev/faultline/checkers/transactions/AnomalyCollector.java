@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 final class AnomalyCollector {
 
   private final VersionTable versions;
-  private final int examples;
+  private final int maxExamples;
   private final Map<Anomaly, Integer> counts = new EnumMap<>(Anomaly.class);
-  private final List<Found> instances = new ArrayList<>();
+  private final List<Instance> instances = new ArrayList<>();
 
-  AnomalyCollector(VersionTable versions, int examples) {
+  AnomalyCollector(VersionTable versions, int maxExamples) {
     this.versions = versions;
-    this.examples = examples;
+    this.maxExamples = maxExamples;
   }
 
   /**
@@ -42,15 +42,15 @@ final class AnomalyCollector {
       int key,
       UnaryOperator<String> text,
       Integer... transactions) {
-    if (counts.merge(anomaly, 1, Integer::sum) <= examples) {
+    if (counts.merge(anomaly, 1, Integer::sum) <= maxExamples) {
       String name = versions.keyName(key);
       instances.add(
-          new Found(
+          new Instance(
               anomaly,
               commonName,
               name,
               List.of(transactions),
-              Explanations.attempt(() -> text.apply(name), failure -> failure)));
+              Explanations.explainOrFallback(() -> text.apply(name), failure -> failure)));
     }
   }
 
@@ -62,7 +62,7 @@ final class AnomalyCollector {
     return counts.getOrDefault(anomaly, 0);
   }
 
-  List<Found> instances() {
+  List<Instance> instances() {
     return Collections.unmodifiableList(instances);
   }
 
@@ -75,7 +75,7 @@ final class AnomalyCollector {
    * @param transactions the transactions involved, which the text calls T1, T2 and so on
    * @param text the description
    */
-  record Found(
+  record Instance(
       Anomaly anomaly,
       @Nullable String commonName,
       @Nullable String key,

@@ -2,8 +2,8 @@ package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.transactions.Dependencies.VersionOrder;
 import dev.faultline.checkers.transactions.graph.IntList;
+import dev.faultline.checkers.transactions.search.AmbiguousRead;
 import dev.faultline.checkers.transactions.search.CommittedHistory;
-import dev.faultline.checkers.transactions.search.OpenRead;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -27,11 +27,11 @@ final class CommittedTransactions {
 
   private final Transactions transactions;
   private final VersionTable versions;
-  private final boolean lists;
+  private final boolean isListWorkload;
   private final CommittedHistory.Builder history;
 
   /** The number of each committed transaction in {@link #history}. */
-  private final int[] numbers;
+  private final int[] committedIds;
 
   /** For each version of a committed transaction, the write of that transaction to its key. */
   private final int[] writes;
@@ -42,12 +42,12 @@ final class CommittedTransactions {
   private CommittedTransactions(Transactions transactions) {
     this.transactions = transactions;
     this.versions = transactions.versions;
-    this.lists = transactions.workload == Workload.APPEND;
-    this.history = new CommittedHistory.Builder(lists, versions.keys());
-    this.numbers = new int[transactions.count()];
+    this.isListWorkload = transactions.workload == Workload.APPEND;
+    this.history = new CommittedHistory.Builder(isListWorkload, versions.keyCount());
+    this.committedIds = new int[transactions.count()];
     this.writes = new int[versions.count()];
     Arrays.fill(writes, NONE);
-    this.writesByOperation = new int[transactions.operations()];
+    this.writesByOperation = new int[transactions.operationCount()];
     Arrays.fill(writesByOperation, NONE);
   }
 
@@ -62,20 +62,20 @@ final class CommittedTransactions {
         addWithWrites(t);
       }
     }
-    IntList open = new IntList();
-    for (int op = 0; op < transactions.operations(); op++) {
-      if (transactions.isOpen(op)) {
-        if (transactions.openReads().ownSource(op) < 0) {
-          open.add(op);
+    IntList ambiguous = new IntList();
+    for (int op = 0; op < transactions.operationCount(); op++) {
+      if (transactions.isAmbiguousRead(op)) {
+        if (transactions.ambiguousReads().ownSource(op) < 0) {
+          ambiguous.add(op);
         }
       } else if (transactions.isRead(op)) {
         addRead(op);
       }
     }
-    addOpenReads(open.toArray());
+    addAmbiguousReads(ambiguous.toArray());
     history.setScans(transactions.scans);
     if (order instanceof ListOrders listOrders) {
-      for (int key = 0; key < versions.keys(); key++) {
+      for (int key = 0; key < versions.keyCount(); key++) {
         addListOrder(key, listOrders);
       }
     } else {
@@ -84,14 +84,18 @@ final class CommittedTransactions {
     return history.build();
   }
 
-  private void addOpenReads(int[] reads) {
-    Map<OpenReads.Result, List<Integer>> shared = new HashMap<>();
+  private void addAmbiguousReads(int[] reads) {
+    Map<AmbiguousReads.Result, List<Integer>> sourcesByResult = new HashMap<>();
     for (int read : reads) {
       List<Integer> sources =
-          shared.computeIfAbsent(transactions.openReads().result(read), unused -> addSources(read));
-      history.addOpenRead(
-          new OpenRead(
-              numbers[transactions.transactionOf(read)], transactions.key(read), read, sources));
+          sourcesByResult.computeIfAbsent(
+              transactions.ambiguousReads().result(read), unused -> addSources(read));
+      history.addAmbiguousRead(
+          new AmbiguousRead(
+              committedIds[transactions.transactionOf(read)],
+              transactions.key(read),
+              read,
+              sources));
     }
   }
 
@@ -101,11 +105,11 @@ final class CommittedTransactions {
    */
   private List<Integer> addSources(int read) {
     List<Integer> sources = new ArrayList<>();
-    for (int op : transactions.openReads().sources(read).installed()) {
-      if (op != OpenReads.INITIAL && writesByOperation[op] == NONE) {
+    for (int op : transactions.ambiguousReads().sources(read).installed()) {
+      if (op != AmbiguousReads.INITIAL && writesByOperation[op] == NONE) {
         addWithWrites(transactions.transactionOf(op));
       }
-      sources.add(op == OpenReads.INITIAL ? transactions.key(read) : writesByOperation[op]);
+      sources.add(op == AmbiguousReads.INITIAL ? transactions.key(read) : writesByOperation[op]);
     }
     Collections.sort(sources);
     return sources;
@@ -113,12 +117,12 @@ final class CommittedTransactions {
 
   private BitSet observedWriters() {
     BitSet observed = new BitSet();
-    for (int op = 0; !lists && op < transactions.operations(); op++) {
+    for (int op = 0; !isListWorkload && op < transactions.operationCount(); op++) {
       if (transactions.isRead(op) && versions.isCommitted(transactions.value(op))) {
         observed.set(transactions.writer(transactions.value(op)));
       }
     }
-    for (int key = 0; lists && key < versions.keys(); key++) {
+    for (int key = 0; isListWorkload && key < versions.keyCount(); key++) {
       IntList trunk = transactions.lists.get(transactions.lists.trunk(key));
       for (int i = 0; i < trunk.size(); i++) {
         if (versions.isCommitted(trunk.get(i))) {
@@ -131,16 +135,16 @@ final class CommittedTransactions {
 
   private void addWithWrites(int t) {
     Transaction transaction = transactions.get(t);
-    numbers[t] =
+    committedIds[t] =
         history.addTransaction(
             t,
             transaction.process(),
             transaction.invocation(),
             transaction.isOk() ? transaction.completion() : CommittedHistory.NEVER);
     // The writes by key and, within a key, the last one first.
-    long[] sorted = new long[transactions.end(t) - transactions.first(t)];
+    long[] sorted = new long[transactions.endOperation(t) - transactions.firstOperation(t)];
     int count = 0;
-    for (int op = transactions.first(t); op < transactions.end(t); op++) {
+    for (int op = transactions.firstOperation(t); op < transactions.endOperation(t); op++) {
       if (transactions.isWrite(op)) {
         sorted[count++] = (long) transactions.key(op) << Integer.SIZE | (Integer.MAX_VALUE - op);
       }
@@ -163,13 +167,13 @@ final class CommittedTransactions {
   private void addRead(int read) {
     int t = transactions.transactionOf(read);
     int length = transactions.length(read);
-    while (length > 0 && isWrittenBy(t, transactions.seen(read, length - 1))) {
+    while (length > 0 && isWrittenBy(t, transactions.versionRead(read, length - 1))) {
       length--;
     }
-    if (length == 0 && (lists || transactions.length(read) == 0)) {
-      history.addRead(numbers[t], transactions.key(read), read);
+    if (length == 0 && (isListWorkload || transactions.length(read) == 0)) {
+      history.addRead(committedIds[t], transactions.key(read), read);
     } else if (length > 0) {
-      history.addRead(numbers[t], writeOf(transactions.seen(read, length - 1)), read);
+      history.addRead(committedIds[t], writeOf(transactions.versionRead(read, length - 1)), read);
     }
   }
 
@@ -179,7 +183,7 @@ final class CommittedTransactions {
 
   /** Returns the write of {@code version}, or {@link #NONE} if its transaction did not commit. */
   private int writeOf(int version) {
-    return versions.isInitial(version) || versions.wasHeldBefore(version)
+    return versions.isInitial(version) || versions.isPreloaded(version)
         ? versions.keyOf(version)
         : writes[version];
   }
@@ -192,7 +196,7 @@ final class CommittedTransactions {
         last = writeOf(version);
       }
     }
-    for (int version : order.unseen(key)) {
+    for (int version : order.unobserved(key)) {
       if (!versions.isIntermediate(version) && writes[version] != NONE && writes[version] != last) {
         history.addOrder(last, writes[version]);
       }
@@ -202,7 +206,7 @@ final class CommittedTransactions {
   /** Adds the order that is known from revisions and from guarantees that the user declared. */
   private void addRegisterOrders(VersionOrder order) {
     for (int version = 0; version < writes.length; version++) {
-      boolean isInstalled = versions.isInitial(version) || order.isLeftBehind(version);
+      boolean isInstalled = versions.isInitial(version) || order.isInstalled(version);
       if (isInstalled && writeOf(version) != NONE) {
         for (int later : order.next(version)) {
           if (writes[later] != NONE) {

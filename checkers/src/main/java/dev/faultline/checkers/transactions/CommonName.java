@@ -14,21 +14,21 @@ import org.jspecify.annotations.Nullable;
  * <p>A lost update requires that both transactions read the same version of a key before they wrote
  * it. A blind write loses nothing.
  */
-record CommonName(CycleExplainer story) {
+record CommonName(CycleExplainer explainer) {
 
   static final String NON_REPEATABLE_READ = "Non-repeatable read";
 
-  /** Returns the name of the cycle that {@code story} explains, or null if it has none. */
-  static @Nullable String of(CycleExplainer story) {
-    return new CommonName(story).name();
+  /** Returns the name of the cycle that {@code explainer} explains, or null if it has none. */
+  static @Nullable String of(CycleExplainer explainer) {
+    return new CommonName(explainer).name();
   }
 
   private Cycle cycle() {
-    return story.cycle();
+    return explainer.cycle();
   }
 
   private Transactions transactions() {
-    return story.dependencies().transactions();
+    return explainer.dependencies().transactions();
   }
 
   private @Nullable String name() {
@@ -38,21 +38,23 @@ record CommonName(CycleExplainer story) {
     if (consistsOf(Dependency.WR)) {
       return "Dirty read"; // The first to commit read an uncommitted write.
     }
-    if (story.longFork() != null) {
+    if (explainer.longFork() != null) {
       return "Long fork";
     }
     if (IntStream.range(0, cycle().length())
-        .anyMatch(place ->
-            cycle().kind(place) == Dependency.RW
-                && transactions().isOmitted(reason(place).fromOperation()))) {
-      return ofPhantom();
+        .anyMatch(index ->
+            cycle().kind(index) == Dependency.RW
+                && transactions().isOmittedByScan(reason(index).fromOperation()))) {
+      return phantomName();
     }
-    int missed = cycle().kind(0) == Dependency.RW ? 0 : 1;
-    return cycle().length() == 2 && cycle().kind(missed) == Dependency.RW ? ofTwo(missed) : null;
+    int rwIndex = cycle().kind(0) == Dependency.RW ? 0 : 1;
+    return cycle().length() == 2 && cycle().kind(rwIndex) == Dependency.RW
+        ? twoCycleName(rwIndex)
+        : null;
   }
 
   /** Names a cycle in which a scan missed a row. */
-  private String ofPhantom() {
+  private String phantomName() {
     if (cycle().length() > 2) {
       return "Phantom";
     }
@@ -65,28 +67,30 @@ record CommonName(CycleExplainer story) {
   }
 
   private boolean consistsOf(int kind) {
-    return IntStream.range(0, cycle().length()).allMatch(place -> cycle().kind(place) == kind);
+    return IntStream.range(0, cycle().length()).allMatch(index -> cycle().kind(index) == kind);
   }
 
-  /** Names a two-transaction cycle whose edge at position {@code missed} is an anti-dependency. */
-  private @Nullable String ofTwo(int missed) {
-    Reason miss = reason(missed);
-    int back = 1 - missed;
-    return switch (cycle().kind(back)) {
+  /** Names a two-transaction cycle whose edge at position {@code rwIndex} is an anti-dependency. */
+  private @Nullable String twoCycleName(int rwIndex) {
+    Reason antiDependency = reason(rwIndex);
+    int otherIndex = 1 - rwIndex;
+    return switch (cycle().kind(otherIndex)) {
       case Dependency.PROCESS, Dependency.REALTIME -> "Stale read";
-      case Dependency.WR -> ofReader(miss.fromOperation(), reason(back).toOperation());
+      case Dependency.WR ->
+          readAnomalyName(antiDependency.fromOperation(), reason(otherIndex).toOperation());
       default ->
-          isLostUpdate(key(miss.fromOperation()))
+          isLostUpdate(key(antiDependency.fromOperation()))
               ? "Lost update"
-              : cycle().kind(back) == Dependency.RW
-                      && key(miss.fromOperation()) != key(reason(back).fromOperation())
+              : cycle().kind(otherIndex) == Dependency.RW
+                      && key(antiDependency.fromOperation())
+                          != key(reason(otherIndex).fromOperation())
                   ? "Write skew"
                   : null;
     };
   }
 
-  private Reason reason(int place) {
-    return Objects.requireNonNull(story.reason(place));
+  private Reason reason(int index) {
+    return Objects.requireNonNull(explainer.reason(index));
   }
 
   private int key(int operation) {
@@ -94,27 +98,27 @@ record CommonName(CycleExplainer story) {
   }
 
   /**
-   * Names the anomaly in which one transaction missed another's write in the read {@code missed},
-   * but observed that transaction in the read {@code saw}.
+   * Names the anomaly in which one transaction missed another's write in the read {@code
+   * staleRead}, but observed that transaction in the read {@code freshRead}.
    */
-  private @Nullable String ofReader(int missed, int saw) {
-    if (key(missed) != key(saw)) {
+  private @Nullable String readAnomalyName(int staleRead, int freshRead) {
+    if (key(staleRead) != key(freshRead)) {
       return "Read skew";
     }
-    int reader = transactions().transactionOf(saw);
+    int reader = transactions().transactionOf(freshRead);
     boolean isChanged =
-        IntStream.range(transactions().first(reader), transactions().end(reader))
-            .anyMatch(op -> transactions().isWrite(op) && key(op) == key(saw));
-    return missed == saw || isChanged ? null : NON_REPEATABLE_READ;
+        IntStream.range(transactions().firstOperation(reader), transactions().endOperation(reader))
+            .anyMatch(op -> transactions().isWrite(op) && key(op) == key(freshRead));
+    return staleRead == freshRead || isChanged ? null : NON_REPEATABLE_READ;
   }
 
   /**
    * Returns whether both transactions read the same version of {@code key} and then wrote the key.
    */
   private boolean isLostUpdate(int key) {
-    int version = updated(cycle().node(0), key);
+    int version = versionReadBeforeWrite(cycle().node(0), key);
     return version >= 0
-        && version == updated(cycle().node(1), key)
+        && version == versionReadBeforeWrite(cycle().node(1), key)
         && !transactions().versions.isAmbiguous(version);
   }
 
@@ -122,15 +126,15 @@ record CommonName(CycleExplainer story) {
    * Returns the version of {@code key} that {@code t} read before writing the key, or -1 if it did
    * not read and then write it.
    */
-  private int updated(int t, int key) {
+  private int versionReadBeforeWrite(int t, int key) {
     int[] accesses =
-        IntStream.range(transactions().first(t), transactions().end(t))
+        IntStream.range(transactions().firstOperation(t), transactions().endOperation(t))
             .filter(op -> key(op) == key)
             .toArray();
     return accesses.length > 0
             && transactions().isRead(accesses[0])
             && IntStream.of(accesses).anyMatch(transactions()::isWrite)
-        ? transactions().seen(accesses[0])
+        ? transactions().versionRead(accesses[0])
         : -1;
   }
 }

@@ -20,24 +20,24 @@ import java.util.stream.IntStream;
  */
 final class CycleDiagram {
 
-  private static final int LANE = 14;
-  private static final int LEFT = 26;
-  private static final int RIGHT = 16;
-  private static final int TITLE = 20;
+  private static final int RETURN_ARROW_X = 14;
+  private static final int LEFT_MARGIN = 26;
+  private static final int RIGHT_MARGIN = 16;
+  private static final int TITLE_Y = 20;
   private static final int TOP_GAP = 44;
   private static final int GAP = 40;
-  private static final int BOTTOM = 14;
+  private static final int BOTTOM_MARGIN = 14;
   private static final int BASELINE = 4;
   private static final int LABEL_GAP = 8;
-  private static final int LINE = 15;
+  private static final int LINE_HEIGHT = 15;
 
   /**
    * The minimum width of the diagram, in pixels, before labels wrap. The next constant is the
    * minimum line length of a wrapped label.
    */
-  private static final int WIDTH = 840;
+  private static final int MIN_WRAP_WIDTH = 840;
 
-  private static final int FEWEST_CHARACTERS = 48;
+  private static final int MIN_LINE_CHARACTERS = 48;
 
   /**
    * The maximum number of lines in a label. Only keys and values with hundreds of characters need
@@ -47,36 +47,36 @@ final class CycleDiagram {
 
   private final Transactions transactions;
   private final Cycle cycle;
-  private final CycleExplainer story;
+  private final CycleExplainer explainer;
   private final Svg svg;
 
   /** The y coordinate of the top edge. Several cycles may share one document. */
-  private final double origin;
+  private final double originY;
 
   private double width;
   private double bottom;
   private final List<DiagramRow> rows = new ArrayList<>();
 
   /** The wrapped label of the arrow that leaves each row. */
-  private final List<List<String>> reasons = new ArrayList<>();
+  private final List<List<String>> labelLines = new ArrayList<>();
 
-  private CycleDiagram(CycleExplainer story, Svg svg, double origin) {
+  private CycleDiagram(CycleExplainer explainer, Svg svg, double originY) {
     this.svg = svg;
-    this.origin = origin;
-    this.transactions = story.dependencies().transactions();
-    this.cycle = story.cycle();
-    this.story = story;
+    this.originY = originY;
+    this.transactions = explainer.dependencies().transactions();
+    this.cycle = explainer.cycle();
+    this.explainer = explainer;
   }
 
-  static String of(CycleExplainer story) {
-    String name = CommonName.of(story);
-    Anomaly anomaly = story.cycle().anomaly();
+  static String render(CycleExplainer explainer) {
+    String name = CommonName.of(explainer);
+    Anomaly anomaly = explainer.cycle().anomaly();
     String title = name == null ? anomaly.word() : anomaly.titled(name);
-    return of(title, List.of(story), List.of(title));
+    return render(title, List.of(explainer), List.of(title));
   }
 
   /** Draws {@code cycles} one below the other, each under the heading at the same index. */
-  static String of(String title, List<CycleExplainer> cycles, List<String> headings) {
+  static String render(String title, List<CycleExplainer> cycles, List<String> headings) {
     Svg svg = new Svg();
     cycles.stream()
         .map(CycleExplainer::cycle)
@@ -91,116 +91,124 @@ final class CycleDiagram {
       width = Math.max(width, diagram.width);
       bottom = diagram.bottom;
     }
-    return svg.document(width + RIGHT, bottom, title);
+    return svg.document(width + RIGHT_MARGIN, bottom, title);
   }
 
   private void draw(String heading) {
     int length = cycle.length();
-    List<DiagramRow> flat =
-        IntStream.range(0, length).mapToObj(place -> row(place, /* top */ 0)).toList();
-    double widest = Math.max(WIDTH, flat.stream().mapToDouble(DiagramRow::reach).max().orElse(0));
-    double top = origin + TOP_GAP;
-    for (int place = 0; place < length; place++) {
-      double left = labelLeft(place, flat.get(place), flat.get((place + 1) % length));
-      int most = Math.max(FEWEST_CHARACTERS, (int) ((widest - left) / Svg.CHARACTER_WIDTH));
-      reasons.add(Svg.lines(label(place), most, MAX_LINES));
-      rows.add(row(place, top));
-      top += DiagramRow.HEIGHT + GAP + LINE * (reasons.getLast().size() - 1);
+    List<DiagramRow> unpositioned =
+        IntStream.range(0, length).mapToObj(index -> row(index, /* top */ 0)).toList();
+    double widest =
+        Math.max(
+            MIN_WRAP_WIDTH,
+            unpositioned.stream().mapToDouble(DiagramRow::rightEdge).max().orElse(0));
+    double top = originY + TOP_GAP;
+    for (int index = 0; index < length; index++) {
+      double left =
+          labelLeft(index, unpositioned.get(index), unpositioned.get((index + 1) % length));
+      int maxCharacters =
+          Math.max(MIN_LINE_CHARACTERS, (int) ((widest - left) / Svg.CHARACTER_WIDTH));
+      labelLines.add(Svg.wrap(label(index), maxCharacters, MAX_LINES));
+      rows.add(row(index, top));
+      top += DiagramRow.HEIGHT + GAP + LINE_HEIGHT * (labelLines.getLast().size() - 1);
     }
-    svg.text(LEFT, origin + TITLE, "#000", heading, heading);
-    width = LEFT + Svg.width(heading);
+    svg.text(LEFT_MARGIN, originY + TITLE_Y, "#000", heading, heading);
+    width = LEFT_MARGIN + Svg.width(heading);
     for (DiagramRow row : rows) {
       row.draw(svg);
-      width = Math.max(width, row.reach());
+      width = Math.max(width, row.rightEdge());
     }
-    for (int place = 0; place < length; place++) {
-      width = Math.max(width, arrow(place));
+    for (int index = 0; index < length; index++) {
+      width = Math.max(width, drawArrow(index));
     }
-    bottom = top + BOTTOM;
+    bottom = top + BOTTOM_MARGIN;
   }
 
-  private DiagramRow row(int place, double top) {
+  private DiagramRow row(int index, double top) {
     return new DiagramRow(
         transactions,
-        cycle.node(place),
-        story.members().indexOf(cycle.node(place)),
-        concerned(place),
-        LEFT,
+        cycle.node(index),
+        explainer.members().indexOf(cycle.node(index)),
+        endpoints(index),
+        LEFT_MARGIN,
         top);
   }
 
   /**
-   * Returns the micro-operations of the transaction at {@code place} that are endpoints of arrows.
+   * Returns the micro-operations of the transaction at {@code index} that are endpoints of arrows.
    */
-  private Set<Integer> concerned(int place) {
-    Set<Integer> concerned = new HashSet<>();
-    Dependencies.Reason out = story.reason(place);
-    Dependencies.Reason in = story.reason((place + cycle.length() - 1) % cycle.length());
+  private Set<Integer> endpoints(int index) {
+    Set<Integer> endpoints = new HashSet<>();
+    Dependencies.Reason out = explainer.reason(index);
+    Dependencies.Reason in = explainer.reason((index + cycle.length() - 1) % cycle.length());
     if (out != null) {
-      concerned.add(transactions.scans.statement(out.fromOperation()));
+      endpoints.add(transactions.scans.statement(out.fromOperation()));
     }
     if (in != null) {
-      concerned.add(transactions.scans.statement(in.toOperation()));
+      endpoints.add(transactions.scans.statement(in.toOperation()));
     }
-    return concerned;
+    return endpoints;
   }
 
-  /** Returns the x coordinate at which the arrow at {@code place} leaves its source row. */
-  private double fromX(int place, DiagramRow from) {
-    Dependencies.Reason reason = story.reason(place);
+  /** Returns the x coordinate at which the arrow at {@code index} leaves its source row. */
+  private double fromX(int index, DiagramRow from) {
+    Dependencies.Reason reason = explainer.reason(index);
     return reason == null
         ? from.right
         : from.middle(transactions.scans.statement(reason.fromOperation()));
   }
 
-  /** Returns the x coordinate at which the arrow at {@code place} enters its target row. */
-  private double toX(int place, DiagramRow to) {
-    Dependencies.Reason reason = story.reason(place);
+  /** Returns the x coordinate at which the arrow at {@code index} enters its target row. */
+  private double toX(int index, DiagramRow to) {
+    Dependencies.Reason reason = explainer.reason(index);
     return reason == null ? to.left : to.middle(transactions.scans.statement(reason.toOperation()));
   }
 
-  private boolean closes(int place) {
-    return place == cycle.length() - 1;
+  private boolean isClosingEdge(int index) {
+    return index == cycle.length() - 1;
   }
 
-  private double labelLeft(int place, DiagramRow from, DiagramRow to) {
-    return Math.max(fromX(place, from), closes(place) ? LANE : toX(place, to)) + LABEL_GAP;
+  private double labelLeft(int index, DiagramRow from, DiagramRow to) {
+    return Math.max(fromX(index, from), isClosingEdge(index) ? RETURN_ARROW_X : toX(index, to))
+        + LABEL_GAP;
   }
 
-  private String label(int place) {
-    return Dependency.word(cycle.kind(place)) + ": " + story.because(place);
+  private String label(int index) {
+    return Dependency.label(cycle.kind(index)) + ": " + explainer.explainEdge(index);
   }
 
   /**
-   * Draws the arrow that leaves the row at {@code place}, and returns the right edge of its label.
+   * Draws the arrow that leaves the row at {@code index}, and returns the right edge of its label.
    */
-  private double arrow(int place) {
-    int kind = cycle.kind(place);
-    DiagramRow from = rows.get(place);
-    DiagramRow to = rows.get((place + 1) % cycle.length());
-    boolean isOfData = story.reason(place) != null;
-    double fromX = fromX(place, from);
-    double toX = toX(place, to);
-    double fromY = isOfData ? from.boxBottom() : from.bottom();
-    double toY = isOfData ? to.boxTop() : to.top;
+  private double drawArrow(int index) {
+    int kind = cycle.kind(index);
+    DiagramRow from = rows.get(index);
+    DiagramRow to = rows.get((index + 1) % cycle.length());
+    boolean isDataEdge = explainer.reason(index) != null;
+    double fromX = fromX(index, from);
+    double toX = toX(index, to);
+    double fromY = isDataEdge ? from.boxBottom() : from.bottom();
+    double toY = isDataEdge ? to.boxTop() : to.top;
     double below = from.bottom() + GAP / 2.0;
-    double above = origin + TITLE + (TOP_GAP - TITLE) / 2.0;
+    double above = originY + TITLE_Y + (TOP_GAP - TITLE_Y) / 2.0;
     double[] straight = {fromX, fromY, fromX, below, toX, below, toX, toY};
-    double[] way = {fromX, fromY, fromX, below, LANE, below, LANE, above, toX, above, toX, toY};
-    svg.arrow(colour(kind), marker(kind), closes(place) ? way : straight);
-    double left = labelLeft(place, from, to);
-    double reach = left;
+    double[] returnPath = {
+      fromX, fromY, fromX, below, RETURN_ARROW_X, below, RETURN_ARROW_X, above, toX, above, toX, toY
+    };
+    svg.arrow(colour(kind), marker(kind), isClosingEdge(index) ? returnPath : straight);
+    double left = labelLeft(index, from, to);
+    double rightEdge = left;
     double y = below + BASELINE;
-    for (String line : reasons.get(place)) {
-      svg.text(left, y, colour(kind), line, label(place));
-      reach = Math.max(reach, left + Svg.width(line));
-      y += LINE;
+    for (String line : labelLines.get(index)) {
+      svg.text(left, y, colour(kind), line, label(index));
+      rightEdge = Math.max(rightEdge, left + Svg.width(line));
+      y += LINE_HEIGHT;
     }
-    return reach;
+    return rightEdge;
   }
 
   private static String marker(int kind) {
-    return "arrow-" + Dependency.word(kind);
+    return "arrow-" + Dependency.label(kind);
   }
 
   private static String colour(int kind) {
@@ -231,18 +239,18 @@ final class CycleDiagram {
     private static final int MAX_CHARACTERS = 44;
 
     /** The longer character limit for micro-operations that are endpoints of arrows. */
-    private static final int MAX_CONCERNED = 72;
+    private static final int MAX_ENDPOINT_CHARACTERS = 72;
 
     private static final int MAX_ELEMENTS = 8;
     private static final int MAX_BOXES = 6;
 
     /** One box in a row. {@code operation} is -1 if it represents several micro-operations. */
-    private record Box(int operation, double left, double width, String text, String whole) {}
+    private record Box(int operation, double left, double width, String text, String tooltip) {}
 
     private final List<Box> boxes = new ArrayList<>();
-    private final Set<Integer> concerned;
+    private final Set<Integer> endpoints;
     private final String name;
-    private final String circumstances;
+    private final String caption;
     final double left;
     final double top;
     final double right;
@@ -250,32 +258,32 @@ final class CycleDiagram {
     /**
      * Lays out a row.
      *
-     * @param place the transaction's zero-based number, which gives its name
-     * @param concerned the micro-operations that are endpoints of arrows
+     * @param index the transaction's zero-based number, which gives its name
+     * @param endpoints the micro-operations that are endpoints of arrows
      * @param left the x coordinate of the row's left edge
      * @param top the y coordinate of the row's top edge
      */
     DiagramRow(
         Transactions transactions,
         int transaction,
-        int place,
-        Set<Integer> concerned,
+        int index,
+        Set<Integer> endpoints,
         double left,
         double top) {
-      this.concerned = concerned;
-      this.name = "T" + (place + 1);
-      this.circumstances = new TransactionText(transactions).circumstances(transaction);
+      this.endpoints = endpoints;
+      this.name = "T" + (index + 1);
+      this.caption = new TransactionText(transactions).clientAndTimes(transaction);
       this.left = left + NAME_WIDTH;
       this.top = top;
-      int op = transactions.first(transaction);
-      int end = transactions.end(transaction);
+      int op = transactions.firstOperation(transaction);
+      int end = transactions.endOperation(transaction);
       BitSet scanned = transactions.scans.reads(); // A scan and its reads share one box.
       boolean isLong = end - op - scanned.get(op, end).cardinality() > MAX_BOXES;
       double from = this.left + GAP;
       while (op < end) {
         int next = scanned.nextClearBit(op + 1);
         int count = 1;
-        while (isLong && next < end && !concerned.contains(op) && !concerned.contains(next)) {
+        while (isLong && next < end && !endpoints.contains(op) && !endpoints.contains(next)) {
           next = scanned.nextClearBit(next + 1);
           count++;
         }
@@ -284,19 +292,19 @@ final class CycleDiagram {
             isOne
                 ? Svg.shortened(
                     TransactionText.operation(transactions, op, MAX_ELEMENTS),
-                    concerned.contains(op) ? MAX_CONCERNED : MAX_CHARACTERS)
+                    endpoints.contains(op) ? MAX_ENDPOINT_CHARACTERS : MAX_CHARACTERS)
                 : "+" + count;
         double width = Svg.width(text) + 2 * PADDING;
-        String whole = TransactionText.operations(transactions, op, next);
-        boxes.add(new Box(isOne ? op : -1, from, width, text, whole));
+        String tooltip = TransactionText.operations(transactions, op, next);
+        boxes.add(new Box(isOne ? op : -1, from, width, text, tooltip));
         from += width + GAP;
         op = next;
       }
       this.right = from;
     }
 
-    double reach() {
-      return right + GAP + Svg.width(circumstances);
+    double rightEdge() {
+      return right + GAP + Svg.width(caption);
     }
 
     double bottom() {
@@ -323,19 +331,19 @@ final class CycleDiagram {
     void draw(Svg svg) {
       double line = boxTop() + BASELINE;
       svg.text(left - NAME_WIDTH, line, "#000", name, name);
-      svg.text(right + GAP, line, "#777", circumstances, circumstances);
+      svg.text(right + GAP, line, "#777", caption, caption);
       svg.box(left, top, right - left, HEIGHT, "#fafaf7", "#ddd");
       for (Box box : boxes) {
-        boolean isConcerned = concerned.contains(box.operation());
+        boolean isEndpoint = endpoints.contains(box.operation());
         svg.box(
             box.left(),
             boxTop(),
             box.width(),
             BOX_HEIGHT,
-            isConcerned ? "#fff" : "#f1f1ec",
-            isConcerned ? "#222" : "#ccc");
+            isEndpoint ? "#fff" : "#f1f1ec",
+            isEndpoint ? "#222" : "#ccc");
         svg.text(
-            box.left() + PADDING, line, isConcerned ? "#000" : "#777", box.text(), box.whole());
+            box.left() + PADDING, line, isEndpoint ? "#000" : "#777", box.text(), box.tooltip());
       }
     }
   }

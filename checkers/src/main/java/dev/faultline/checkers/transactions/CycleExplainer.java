@@ -24,7 +24,7 @@ record CycleExplainer(
     List<Integer> members,
     @Nullable List<Refutation.Step> steps) {
 
-  private static final int LONG_FORK = 4;
+  private static final int LONG_FORK_LENGTH = 4;
   private static final int MAX_EDGES_IN_SENTENCE = 3;
 
   /** Explains a cycle of the dependency graph, and names its transactions in cycle order. */
@@ -41,33 +41,33 @@ record CycleExplainer(
   }
 
   /**
-   * Returns the micro-operations that cause the edge at {@code place}, or null if it is a process
+   * Returns the micro-operations that cause the edge at {@code index}, or null if it is a process
    * or real-time edge.
    */
-  @Nullable Reason reason(int place) {
+  @Nullable Reason reason(int index) {
     if (steps == null) {
-      return dependencies.reason(cycle.node(place), cycle.node(place + 1), cycle.kind(place));
+      return dependencies.reason(cycle.node(index), cycle.node(index + 1), cycle.kind(index));
     }
-    Refutation.Step step = steps.get(place);
+    Refutation.Step step = steps.get(index);
     return step.fromOperation() < 0 ? null : new Reason(step.fromOperation(), step.toOperation());
   }
 
-  private Reason dataReason(int place) {
-    return Objects.requireNonNull(reason(place));
+  private Reason dataReason(int index) {
+    return Objects.requireNonNull(reason(index));
   }
 
-  private String name(int place) {
-    return nameOf(cycle.node(place));
+  private String name(int index) {
+    return nameOf(cycle.node(index));
   }
 
   /** Returns one line for each edge of the cycle. */
   List<String> proof() {
     int last = cycle.length() - 1;
     return IntStream.rangeClosed(0, last)
-        .mapToObj(place ->
+        .mapToObj(index ->
             "%s%s must precede %s, because %s"
                 .formatted(
-                    place == last ? "but " : "", name(place), name(place + 1), because(place)))
+                    index == last ? "but " : "", name(index), name(index + 1), explainEdge(index)))
         .toList();
   }
 
@@ -77,7 +77,7 @@ record CycleExplainer(
     if (fork != null) {
       return fork;
     }
-    List<String> edges = IntStream.range(0, cycle.length()).mapToObj(this::because).toList();
+    List<String> edges = IntStream.range(0, cycle.length()).mapToObj(this::explainEdge).toList();
     if (edges.size() == 2) {
       return "%s, and %s, so each must precede the other"
           .formatted(edges.getFirst(), edges.getLast());
@@ -96,44 +96,46 @@ record CycleExplainer(
    */
   @Nullable Integer staleReader() {
     return IntStream.range(0, cycle.length())
-        .filter(place -> cycle.kind(place) == Dependency.RW)
+        .filter(index -> cycle.kind(index) == Dependency.RW)
         .mapToObj(cycle::node)
         .max(Comparator.comparingInt(t -> transactions().get(t).completion()))
         .orElse(null);
   }
 
-  /** Returns a clause that explains why the transaction at {@code place} precedes the next one. */
-  String because(int place) {
-    Transaction from = transactions().get(cycle.node(place));
-    Transaction to = transactions().get(cycle.node(place + 1));
-    String a = name(place);
-    String b = name(place + 1);
-    return switch (cycle.kind(place)) {
+  /** Returns a clause that explains why the transaction at {@code index} precedes the next one. */
+  String explainEdge(int index) {
+    Transaction from = transactions().get(cycle.node(index));
+    Transaction to = transactions().get(cycle.node(index + 1));
+    String a = name(index);
+    String b = name(index + 1);
+    return switch (cycle.kind(index)) {
       case Dependency.PROCESS -> "client " + from.process() + " ran " + a + " before " + b;
       case Dependency.REALTIME ->
           "%s completed (#%s) %sbefore %s began (#%s)"
               .formatted(
                   a,
                   from.completion(),
-                  span(to.invocationNanos() - from.completionNanos()),
+                  formatGap(to.invocationNanos() - from.completionNanos()),
                   b,
                   to.invocation());
       case Dependency.WW ->
           "%s %s after %s %s%s"
               .formatted(
                   b,
-                  wrote(dataReason(place).toOperation()),
+                  writeClause(dataReason(index).toOperation()),
                   a,
-                  wrote(dataReason(place).fromOperation()),
-                  order(place));
-      case Dependency.WR -> b + " saw " + a + "'s " + change(dataReason(place).fromOperation());
+                  writeClause(dataReason(index).fromOperation()),
+                  versionOrderNote(index));
+      case Dependency.WR ->
+          b + " saw " + a + "'s " + describeWrite(dataReason(index).fromOperation());
       default ->
           "%s and missed %s's %s%s"
               .formatted(
-                  TransactionText.observation(transactions(), dataReason(place).fromOperation(), a),
+                  TransactionText.describeRead(
+                      transactions(), dataReason(index).fromOperation(), a),
                   b,
-                  change(dataReason(place).toOperation()),
-                  order(place));
+                  describeWrite(dataReason(index).toOperation()),
+                  versionOrderNote(index));
     };
   }
 
@@ -141,18 +143,18 @@ record CycleExplainer(
    * Returns a parenthetical that explains how the version order is known, or an empty string if
    * none is needed.
    */
-  private String order(int place) {
-    Reason reason = dataReason(place);
-    if (transactions().isOpen(reason.fromOperation())) {
+  private String versionOrderNote(int index) {
+    Reason reason = dataReason(index);
+    if (transactions().isAmbiguousRead(reason.fromOperation())) {
       return "";
     }
     if (steps != null
-        && (steps.get(place).isAssumed() || transactions().length(reason.fromOperation()) == 0)) {
+        && (steps.get(index).isAssumed() || transactions().length(reason.fromOperation()) == 0)) {
       return "";
     }
     String order =
         Objects.requireNonNull(dependencies.order())
-            .why(reason.fromOperation(), reason.toOperation(), this::nameOf);
+            .explain(reason.fromOperation(), reason.toOperation(), this::nameOf);
     return order.isEmpty() ? "" : " (" + order + ")";
   }
 
@@ -169,8 +171,8 @@ record CycleExplainer(
    * Formats a duration, or returns an empty string unless it is positive. A history may lack
    * timestamps; only the order of its events matters.
    */
-  private static String span(long nanos) {
-    return nanos > 0 ? Times.span(nanos) + " " : "";
+  private static String formatGap(long nanos) {
+    return nanos > 0 ? Times.duration(nanos) + " " : "";
   }
 
   private String key(int operation) {
@@ -181,16 +183,16 @@ record CycleExplainer(
     return transactions().versions.text(transactions().value(write));
   }
 
-  private String change(int write) {
-    return TransactionText.change(transactions(), write);
+  private String describeWrite(int write) {
+    return TransactionText.describeWrite(transactions(), write);
   }
 
-  private String wrote(int write) {
+  private String writeClause(int write) {
     if (transactions().isDelete(write)) {
       return "deleted " + key(write);
     }
-    String did = transactions().workload == Workload.APPEND ? "appended " : "wrote ";
-    return did + value(write) + " to " + key(write);
+    String verb = transactions().workload == Workload.APPEND ? "appended " : "wrote ";
+    return verb + value(write) + " to " + key(write);
   }
 
   /**
@@ -201,20 +203,20 @@ record CycleExplainer(
     int first = cycle.kind(0) == Dependency.WR ? 0 : 1;
     for (int i = 0; i < cycle.length(); i++) {
       int kind = i % 2 == first ? Dependency.WR : Dependency.RW;
-      if (cycle.length() != LONG_FORK || cycle.kind(i) != kind) {
+      if (cycle.length() != LONG_FORK_LENGTH || cycle.kind(i) != kind) {
         return null;
       }
     }
     return "client %d saw %s but not %s, while client %d saw the opposite"
         .formatted(
             transactions().get(cycle.node(first + 1)).process(),
-            written(first),
-            written(first + 2),
+            describeWrittenValue(first),
+            describeWrittenValue(first + 2),
             transactions().get(cycle.node(first + 3)).process());
   }
 
-  private String written(int place) {
-    int write = dataReason(place).fromOperation();
+  private String describeWrittenValue(int index) {
+    int write = dataReason(index).fromOperation();
     return transactions().workload == Workload.APPEND
         ? value(write) + " in " + key(write)
         : key(write) + "=" + value(write);

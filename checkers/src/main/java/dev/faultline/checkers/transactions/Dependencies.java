@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
 
-  private static final int[] NOTHING = {};
+  private static final int[] NO_VERSIONS = {};
 
   /** The known part of each key's version order. */
   interface VersionOrder {
@@ -39,7 +39,7 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
      * Returns whether {@code version} may have been installed: made visible to other transactions
      * by a writer that did not fail.
      */
-    boolean isLeftBehind(int version);
+    boolean isInstalled(int version);
 
     /**
      * Returns the installed versions that directly follow {@code version}. Aborted versions are
@@ -55,7 +55,7 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
      * @param second the write at its target
      * @param names returns the display name of a transaction
      */
-    default String why(int first, int second, IntFunction<String> names) {
+    default String explain(int first, int second, IntFunction<String> names) {
       return "";
     }
   }
@@ -66,17 +66,19 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
   /** Adds all data dependencies (ww, wr and rw) to {@code graph}. */
   void addTo(DependencyGraph.Builder graph) {
     // The readers of each version that has several direct successors.
-    Map<Integer, IntList> crowds = new LinkedHashMap<>();
-    for (int op = 0; order != null && op < transactions.operations(); op++) {
+    Map<Integer, IntList> readersByVersion = new LinkedHashMap<>();
+    for (int op = 0; order != null && op < transactions.operationCount(); op++) {
       int t = transactions.transactionOf(op);
       int[] next = next(op);
-      if (sawWriter(op)) {
-        graph.add(transactions.writer(transactions.seen(op)), t, Dependency.WR);
+      if (readsInstalledVersion(op)) {
+        graph.add(transactions.writer(transactions.versionRead(op)), t, Dependency.WR);
       }
       if (next.length > 1 && !transactions.isWrite(op)) {
-        crowds
+        readersByVersion
             .computeIfAbsent(
-                transactions.isOmitted(op) ? transactions.value(op) : transactions.seen(op),
+                transactions.isOmittedByScan(op)
+                    ? transactions.value(op)
+                    : transactions.versionRead(op),
                 unused -> new IntList())
             .add(t);
       } else {
@@ -86,9 +88,10 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
         }
       }
     }
-    crowds.forEach((version, readers) -> {
-      int[] next = known().next(version);
-      graph.addAll(readers.toArray(), IntStream.of(next).map(transactions::writer).toArray());
+    readersByVersion.forEach((version, readers) -> {
+      int[] next = requireOrder().next(version);
+      graph.addAntiDependencies(
+          readers.toArray(), IntStream.of(next).map(transactions::writer).toArray());
     });
   }
 
@@ -97,10 +100,10 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
    * other transactions are skipped, because those may have aborted, and the order continues across
    * them.
    */
-  void addCertainWritesTo(DependencyGraph.Builder graph) {
-    for (int op = 0; order != null && op < transactions.operations(); op++) {
+  void addCommittedWritesTo(DependencyGraph.Builder graph) {
+    for (int op = 0; order != null && op < transactions.operationCount(); op++) {
       if (transactions.isWrite(op) && transactions.get(transactions.transactionOf(op)).isOk()) {
-        for (int version : nextCertain(op)) {
+        for (int version : nextCommitted(op)) {
           graph.add(transactions.transactionOf(op), transactions.writer(version), Dependency.WW);
         }
       }
@@ -110,20 +113,20 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
   /**
    * Returns the first versions after {@code write} whose transactions are known to have committed.
    */
-  private int[] nextCertain(int write) {
-    IntList certain = new IntList();
-    Set<Integer> passed = new HashSet<>();
-    Deque<Integer> open = new ArrayDeque<>();
-    IntStream.of(next(write)).forEach(open::add);
-    while (!open.isEmpty()) {
-      int version = open.remove();
+  private int[] nextCommitted(int write) {
+    IntList successors = new IntList();
+    Set<Integer> visited = new HashSet<>();
+    Deque<Integer> queue = new ArrayDeque<>();
+    IntStream.of(next(write)).forEach(queue::add);
+    while (!queue.isEmpty()) {
+      int version = queue.remove();
       if (transactions.get(transactions.writer(version)).isOk()) {
-        certain.add(version);
-      } else if (passed.add(version)) {
-        IntStream.of(known().next(version)).forEach(open::add);
+        successors.add(version);
+      } else if (visited.add(version)) {
+        IntStream.of(requireOrder().next(version)).forEach(queue::add);
       }
     }
-    return certain.toArray();
+    return successors.toArray();
   }
 
   /**
@@ -132,33 +135,36 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
    */
   @Nullable Reason reason(int from, int to, int kind) {
     if (kind == Dependency.WR) {
-      for (int op = transactions.first(to); op < transactions.end(to); op++) {
-        if (sawWriter(op) && transactions.writer(transactions.seen(op)) == from) {
-          return new Reason(transactions.versions.write(transactions.seen(op)), op);
+      for (int op = transactions.firstOperation(to); op < transactions.endOperation(to); op++) {
+        if (readsInstalledVersion(op)
+            && transactions.writer(transactions.versionRead(op)) == from) {
+          return new Reason(transactions.versions.writeOf(transactions.versionRead(op)), op);
         }
       }
     } else if (kind == Dependency.WW) {
-      Reason direct = overwrite(from, to, transactions::isWrite, this::next);
+      Reason direct = findOverwrite(from, to, transactions::isWrite, this::next);
       return direct != null
           ? direct
-          : overwrite(from, to, transactions::isWrite, this::nextCertain);
+          : findOverwrite(from, to, transactions::isWrite, this::nextCommitted);
     } else if (kind == Dependency.RW) {
-      Reason item = overwrite(from, to, transactions::isRead, this::next);
-      return item != null ? item : overwrite(from, to, transactions::isOmitted, this::next);
+      Reason item = findOverwrite(from, to, transactions::isRead, this::next);
+      return item != null
+          ? item
+          : findOverwrite(from, to, transactions::isOmittedByScan, this::next);
     }
     return null;
   }
 
   /**
-   * Finds a {@code wanted} micro-operation of {@code from} that has a write of {@code to} among its
+   * Finds a {@code filter} micro-operation of {@code from} that has a write of {@code to} among its
    * {@code successors}.
    */
-  private @Nullable Reason overwrite(
-      int from, int to, IntPredicate wanted, IntFunction<int[]> successors) {
-    for (int op = transactions.first(from); op < transactions.end(from); op++) {
-      for (int after : wanted.test(op) ? successors.apply(op) : NOTHING) {
+  private @Nullable Reason findOverwrite(
+      int from, int to, IntPredicate filter, IntFunction<int[]> successors) {
+    for (int op = transactions.firstOperation(from); op < transactions.endOperation(from); op++) {
+      for (int after : filter.test(op) ? successors.apply(op) : NO_VERSIONS) {
         if (transactions.writer(after) == to) {
-          return new Reason(op, transactions.versions.write(after));
+          return new Reason(op, transactions.versions.writeOf(after));
         }
       }
     }
@@ -171,9 +177,9 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
   Cycle classify(Cycle cycle) {
     for (int i = 0; i < cycle.length() && !transactions.scans.omitted().isEmpty(); i++) {
       if (cycle.kind(i) == Dependency.RW
-          && overwrite(cycle.node(i), cycle.node(i + 1), transactions::isRead, this::next)
+          && findOverwrite(cycle.node(i), cycle.node(i + 1), transactions::isRead, this::next)
               == null) {
-        return cycle.as(
+        return cycle.withAnomaly(
             cycle.length() == 2 && cycle.kind(1 - i) == Dependency.WR
                 ? Anomaly.PMP
                 : cycle.anomaly().overPredicates());
@@ -183,8 +189,8 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
   }
 
   /** Returns whether {@code op} is a read of a version that some transaction installed. */
-  private boolean sawWriter(int op) {
-    return transactions.isRead(op) && known().isLeftBehind(transactions.seen(op));
+  private boolean readsInstalledVersion(int op) {
+    return transactions.isRead(op) && requireOrder().isInstalled(transactions.versionRead(op));
   }
 
   /**
@@ -193,33 +199,34 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
    * shows the state that the transaction found.
    */
   private int[] next(int op) {
-    if (transactions.isOmitted(op)) {
-      return transactions.openReads().sawInitialState(op)
-          ? known().next(transactions.value(op))
-          : NOTHING;
+    if (transactions.isOmittedByScan(op)) {
+      return transactions.ambiguousReads().sawInitialState(op)
+          ? requireOrder().next(transactions.value(op))
+          : NO_VERSIONS;
     }
     if (transactions.isRead(op)) {
-      boolean tells = transactions.workload == Workload.APPEND || transactions.isFirst(op);
-      return tells ? known().next(transactions.seen(op)) : NOTHING;
+      boolean revealsOrder =
+          transactions.workload == Workload.APPEND || transactions.isFirstAccess(op);
+      return revealsOrder ? requireOrder().next(transactions.versionRead(op)) : NO_VERSIONS;
     }
     int written = transactions.value(op);
-    boolean tells = transactions.isWrite(op) && known().isLeftBehind(written);
-    return tells ? known().next(written) : NOTHING;
+    boolean revealsOrder = transactions.isWrite(op) && requireOrder().isInstalled(written);
+    return revealsOrder ? requireOrder().next(written) : NO_VERSIONS;
   }
 
-  private VersionOrder known() {
+  private VersionOrder requireOrder() {
     return Objects.requireNonNull(order);
   }
 
   /**
-   * Adds the process-order and real-time edges selected by {@code orders}, a bit mask of {@link
+   * Adds the process-order and real-time edges selected by {@code orderMask}, a bit mask of {@link
    * Dependency} kinds.
    */
-  void addOrdersTo(DependencyGraph.Builder graph, int orders) {
-    if ((orders & Dependency.PROCESS) != 0) {
+  void addOrdersTo(DependencyGraph.Builder graph, int orderMask) {
+    if ((orderMask & Dependency.PROCESS) != 0) {
       addProcessesTo(graph);
     }
-    if ((orders & Dependency.REALTIME) != 0) {
+    if ((orderMask & Dependency.REALTIME) != 0) {
       addRealTimeTo(graph);
     }
   }

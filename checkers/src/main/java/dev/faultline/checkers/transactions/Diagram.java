@@ -25,7 +25,7 @@ public record Diagram(String name, String anomaly, List<Integer> events, String 
    * Returns whether this diagram illustrates {@code finding}. Findings stored by earlier releases
    * have no kind, and are matched by their events alone.
    */
-  public boolean shows(Finding finding) {
+  public boolean illustrates(Finding finding) {
     return events.equals(finding.events())
         && (finding.kind().isEmpty() || finding.kind().equals(anomaly));
   }
@@ -41,7 +41,7 @@ public record Diagram(String name, String anomaly, List<Integer> events, String 
   /** Returns the diagrams in the stored details of a result. */
   public static List<Diagram> of(Json.Obj details) {
     List<Diagram> diagrams = new ArrayList<>();
-    for (String anomalies : List.of(TransactionReport.BROKEN, TransactionReport.ALLOWED)) {
+    for (String anomalies : List.of(TransactionReport.FORBIDDEN, TransactionReport.ALLOWED)) {
       if (details.members().get(anomalies) instanceof Json.Obj(Map<String, Json> kinds)) {
         kinds.forEach((anomaly, found) -> add(anomaly, found, diagrams));
       }

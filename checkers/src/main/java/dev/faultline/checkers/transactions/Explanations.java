@@ -11,7 +11,7 @@ final class Explanations {
    * Returns the result of {@code explanation} or, if it throws, that of {@code fallback} for a
    * sentence that says so.
    */
-  static <T> T attempt(Supplier<T> explanation, Function<String, T> fallback) {
+  static <T> T explainOrFallback(Supplier<T> explanation, Function<String, T> fallback) {
     try {
       return explanation.get();
     } catch (RuntimeException e) {

@@ -15,10 +15,10 @@ import java.util.stream.Stream;
  */
 final class ForbiddenAnomalies {
 
-  private static final Set<Anomaly> OF_REAL_TIME =
+  private static final Set<Anomaly> REALTIME_ANOMALIES =
       EnumSet.range(Anomaly.G0_REALTIME, Anomaly.G2_ITEM_REALTIME);
 
-  private static final Set<Anomaly> OF_PROCESSES =
+  private static final Set<Anomaly> PROCESS_ANOMALIES =
       EnumSet.range(Anomaly.G0_PROCESS, Anomaly.G2_ITEM_PROCESS);
 
   private final Set<ConsistencyModel> models;
@@ -28,7 +28,7 @@ final class ForbiddenAnomalies {
   ForbiddenAnomalies(Set<ConsistencyModel> models, Set<Anomaly> named) {
     this.models = models;
     this.named = named;
-    this.all = ModelLattice.including(named);
+    this.all = ModelLattice.withSpecialCases(named);
     models.forEach(model -> all.addAll(ModelLattice.prohibited(model)));
   }
 
@@ -45,9 +45,9 @@ final class ForbiddenAnomalies {
    * Returns the additional edge kinds, process order and real-time order, that are needed to detect
    * the forbidden anomalies, as a bit mask.
    */
-  int orders() {
-    return (all.stream().anyMatch(OF_REAL_TIME::contains) ? Dependency.REALTIME : 0)
-        | (speaksOfProcesses() ? Dependency.PROCESS : 0);
+  int orderMask() {
+    return (all.stream().anyMatch(REALTIME_ANOMALIES::contains) ? Dependency.REALTIME : 0)
+        | (needsProcessOrder() ? Dependency.PROCESS : 0);
   }
 
   /**
@@ -55,12 +55,12 @@ final class ForbiddenAnomalies {
    * Otherwise process edges are redundant: a process is sequential, so real-time order includes
    * process order.
    */
-  private boolean speaksOfProcesses() {
+  private boolean needsProcessOrder() {
     return all.stream()
-        .filter(OF_PROCESSES::contains)
+        .filter(PROCESS_ANOMALIES::contains)
         .anyMatch(anomaly ->
             ModelLattice.implied(anomaly).stream()
-                .filter(OF_REAL_TIME::contains)
+                .filter(REALTIME_ANOMALIES::contains)
                 .noneMatch(all::contains));
   }
 
@@ -68,7 +68,7 @@ final class ForbiddenAnomalies {
    * Returns the names of the requested models and anomalies for which this checker can never detect
    * a violation.
    */
-  List<String> irrefutable() {
+  List<String> undetectable() {
     return Stream.concat(
             models.stream()
                 .filter(
@@ -76,7 +76,8 @@ final class ForbiddenAnomalies {
                 .map(ConsistencyModel::word),
             named.stream()
                 .filter(each ->
-                    ModelLattice.including(Set.of(each)).stream().noneMatch(Anomaly::isFound))
+                    ModelLattice.withSpecialCases(Set.of(each)).stream()
+                        .noneMatch(Anomaly::isFound))
                 .map(Anomaly::word))
         .sorted()
         .toList();

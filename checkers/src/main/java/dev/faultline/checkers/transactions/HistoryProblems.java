@@ -18,42 +18,43 @@ import java.util.Map;
 final class HistoryProblems {
 
   /** A micro-operation index that denotes the whole transaction. */
-  static final int WHOLE = -1;
+  static final int ENTIRE_TRANSACTION = -1;
 
-  private static final int SHOWN = 20;
+  private static final int MAX_REPORTED = 20;
 
   /**
    * An error in the history.
    *
    * @param event the index of the offending event
-   * @param operation the index of the micro-operation in its transaction, or {@link #WHOLE}
+   * @param operation the index of the micro-operation in its transaction, or {@link
+   *     #ENTIRE_TRANSACTION}
    * @param text the error message
    */
   record Problem(int event, int operation, String text) {}
 
-  private final List<Problem> shown = new ArrayList<>();
+  private final List<Problem> reported = new ArrayList<>();
   private final Map<Problem, Integer> columns = new HashMap<>();
   private int count;
-  private boolean lostWrites;
+  private boolean hasUnknownWrites;
 
   /** Records a transaction that cannot be parsed. The set of known writes is then incomplete. */
-  void unusable(int event, int operation, String text) {
-    lostWrites = true;
+  void addUnparsable(int event, int operation, String text) {
+    hasUnknownWrites = true;
     add(event, operation, text);
   }
 
   /** Reports elements that were appended to a list more than once, which excludes that list. */
   void addRepeated(Transactions transactions) {
     VersionTable versions = transactions.versions;
-    Map<Integer, Integer> repeated = versions.writtenAgain();
+    Map<Integer, Integer> repeated = versions.ambiguousWrites();
 
-    repeated.forEach((version, again) -> {
-      int second = Math.max(again, versions.write(version));
-      int first = Math.min(again, versions.write(version));
+    repeated.forEach((version, duplicateWrite) -> {
+      int second = Math.max(duplicateWrite, versions.writeOf(version));
+      int first = Math.min(duplicateWrite, versions.writeOf(version));
       int t = transactions.transactionOf(second);
       add(
           transactions.get(t).invocation(),
-          second - transactions.first(t),
+          second - transactions.firstOperation(t),
           "value %s of key %s is written more than once, first by event #%d: values must be unique so that each read identifies its write"
               .formatted(
                   versions.text(version),
@@ -64,8 +65,8 @@ final class HistoryProblems {
 
   void add(int event, int operation, String text) {
     count++;
-    if (shown.size() < SHOWN) {
-      shown.add(new Problem(event, operation, text));
+    if (reported.size() < MAX_REPORTED) {
+      reported.add(new Problem(event, operation, text));
     }
   }
 
@@ -74,7 +75,7 @@ final class HistoryProblems {
    * anything, and reads of its values must not be reported as garbage reads.
    */
   boolean mayLackWrites() {
-    return lostWrites;
+    return hasUnknownWrites;
   }
 
   int count() {
@@ -83,11 +84,11 @@ final class HistoryProblems {
 
   /** Finds the column of each displayed problem in {@code file}, which has one event per line. */
   void locate(Path file) throws IOException {
-    int last = shown.stream().mapToInt(Problem::event).max().orElse(-1);
+    int last = reported.stream().mapToInt(Problem::event).max().orElse(-1);
     try (InputStream in = HistoryReader.open(file)) {
       LineInput lines = new LineInput(in);
       for (int event = 0; event <= last && lines.next(); event++) {
-        for (Problem problem : shown) {
+        for (Problem problem : reported) {
           if (problem.event() == event) {
             columns.put(problem, columnOf(problem.operation(), lines));
           }
@@ -99,19 +100,19 @@ final class HistoryProblems {
   private static int columnOf(int operation, LineInput line) {
     JsonReader json = new JsonReader();
     json.reset(line.bytes(), 0, line.length());
-    return json.placeOf("value", operation).column();
+    return json.positionOf("value", operation).column();
   }
 
   List<String> lines() {
-    return shown.stream().map(this::line).toList();
+    return reported.stream().map(this::line).toList();
   }
 
   private String line(Problem problem) {
     Integer column = columns.get(problem);
-    String where =
+    String location =
         column == null
             ? "event #" + problem.event()
             : "line " + (problem.event() + 1) + ", column " + column;
-    return where + ": " + problem.text();
+    return location + ": " + problem.text();
   }
 }

@@ -44,31 +44,31 @@ enum KeyConsistency {
       ConsistencyModel.READ_COMMITTED,
       EnumSet.of(VersionSource.WFR_KEYS));
 
-  private final String word;
-  private final ConsistencyModel weakest;
+  private final String label;
+  private final ConsistencyModel weakestModel;
 
   @SuppressWarnings("ImmutableEnumChecker") // Never modified.
   private final Set<VersionSource> sources;
 
-  KeyConsistency(String word, ConsistencyModel weakest, Set<VersionSource> sources) {
-    this.word = word;
-    this.weakest = weakest;
+  KeyConsistency(String label, ConsistencyModel weakestModel, Set<VersionSource> sources) {
+    this.label = label;
+    this.weakestModel = weakestModel;
     this.sources = sources;
   }
 
   /** Returns the strongest guarantee that {@code model} implies, if any. */
   static Optional<KeyConsistency> of(ConsistencyModel model) {
     return Arrays.stream(values())
-        .filter(promise -> ModelLattice.implies(model, promise.weakest))
+        .filter(guarantee -> ModelLattice.implies(model, guarantee.weakestModel))
         .findFirst();
   }
 
-  String word() {
-    return word;
+  String label() {
+    return label;
   }
 
-  ConsistencyModel weakest() {
-    return weakest;
+  ConsistencyModel weakestModel() {
+    return weakestModel;
   }
 
   Set<VersionSource> sources() {

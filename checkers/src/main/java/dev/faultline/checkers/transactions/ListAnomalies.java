@@ -17,7 +17,7 @@ final class ListAnomalies {
   private final Transactions transactions;
   private final VersionTable versions;
   private final ListOrders orders;
-  private final AnomalyCollector found;
+  private final AnomalyCollector anomalies;
 
   /** For each key, the index of the first duplicate element in its trunk. */
   private final int[] firstRepeated;
@@ -26,57 +26,57 @@ final class ListAnomalies {
    * For each key, the longest read that is consistent with its version order. {@code incompatible}
    * holds the reads that are not.
    */
-  private final int[] witness;
+  private final int[] longestConsistentRead;
 
   private final BitSet incompatible = new BitSet();
 
-  ListAnomalies(Transactions transactions, ListOrders orders, AnomalyCollector found) {
+  ListAnomalies(Transactions transactions, ListOrders orders, AnomalyCollector anomalies) {
     this.transactions = transactions;
     this.versions = transactions.versions;
     this.orders = orders;
-    this.found = found;
+    this.anomalies = anomalies;
     firstRepeated =
-        IntStream.range(0, versions.keys())
+        IntStream.range(0, versions.keyCount())
             .map(transactions.lists::trunk)
             .map(this::firstRepeated)
             .toArray();
-    witness = new int[versions.keys()];
-    Arrays.fill(witness, -1);
+    longestConsistentRead = new int[versions.keyCount()];
+    Arrays.fill(longestConsistentRead, -1);
   }
 
   void find() {
     transactions.forEachRead(read -> {
       if (!orders.isExcluded(transactions.key(read))) {
-        duplicates(read);
+        checkDuplicates(read);
         if (transactions.lackInitialElements.get(read)) {
-          found.add(
+          anomalies.add(
               Anomaly.INCOMPATIBLE_ORDER,
               transactions.key(read),
               key ->
                   "T1 read %s as %s, which does not start with its initial elements"
-                      .formatted(key, TransactionText.seen(transactions, read)),
+                      .formatted(key, TransactionText.readResult(transactions, read)),
               transactions.transactionOf(read));
         }
-        compare(read);
+        checkPrefix(read);
       }
     });
-    incompatible.stream().forEach(this::incompatible);
-    for (int key = 0; key < versions.keys(); key++) {
+    incompatible.stream().forEach(this::reportIncompatible);
+    for (int key = 0; key < versions.keyCount(); key++) {
       if (!orders.isExcluded(key)) {
-        dirtyUpdates(key);
+        findDirtyUpdates(key);
       }
     }
   }
 
-  private void duplicates(int read) {
+  private void checkDuplicates(int read) {
     int key = transactions.key(read);
     int repeated =
-        transactions.isAlongTrunk(read)
+        transactions.isTrunkPrefix(read)
             ? firstRepeated[key]
             : firstRepeated(transactions.value(read));
     if (repeated < transactions.length(read)) {
-      int element = transactions.seen(read, repeated);
-      found.add(
+      int element = transactions.versionRead(read, repeated);
+      anomalies.add(
           Anomaly.DUPLICATE_ELEMENTS,
           key,
           name -> "T1 read " + name + " and saw " + versions.text(element) + " twice",
@@ -91,33 +91,34 @@ final class ListAnomalies {
   private int firstRepeated(int list) {
     IntList elements = transactions.lists.get(list);
     Set<Integer> seen = new HashSet<>();
-    int place = 0;
-    while (place < elements.size() && seen.add(elements.get(place))) {
-      place++;
+    int position = 0;
+    while (position < elements.size() && seen.add(elements.get(position))) {
+      position++;
     }
-    return place;
+    return position;
   }
 
-  private void compare(int read) {
+  private void checkPrefix(int read) {
     int key = transactions.key(read);
-    if (!orders.isAlong(read)) {
+    if (!orders.isPrefixOfLongest(read)) {
       incompatible.set(read);
-    } else if (witness[key] < 0 || transactions.length(read) > transactions.length(witness[key])) {
-      witness[key] = read;
+    } else if (longestConsistentRead[key] < 0
+        || transactions.length(read) > transactions.length(longestConsistentRead[key])) {
+      longestConsistentRead[key] = read;
     }
   }
 
-  private void incompatible(int read) {
-    int other = witness[transactions.key(read)];
-    found.add(
+  private void reportIncompatible(int read) {
+    int other = longestConsistentRead[transactions.key(read)];
+    anomalies.add(
         Anomaly.INCOMPATIBLE_ORDER,
         transactions.key(read),
         key ->
             "T1 read %s as %s and T2 read it as %s, but neither list is a prefix of the other"
                 .formatted(
                     key,
-                    TransactionText.seen(transactions, read),
-                    TransactionText.seen(transactions, other)),
+                    TransactionText.readResult(transactions, read),
+                    TransactionText.readResult(transactions, other)),
         transactions.transactionOf(read),
         transactions.transactionOf(other));
   }
@@ -126,14 +127,14 @@ final class ListAnomalies {
    * Finds lists in which an element does not follow the one that its transaction appended before.
    */
   static void findReorderedAppends(
-      Transactions transactions, ListOrders orders, AnomalyCollector found) {
+      Transactions transactions, ListOrders orders, AnomalyCollector anomalies) {
     VersionTable versions = transactions.versions;
-    for (int key = 0; key < versions.keys(); key++) {
+    for (int key = 0; key < versions.keyCount(); key++) {
       int[] order = orders.order(key);
-      for (int i = 0; i < order.length && !orders.isDoubtful(key); i++) {
-        int earlier = versions.isCommitted(order[i]) ? appendBefore(transactions, order[i]) : -1;
+      for (int i = 0; i < order.length && !orders.isUnreliable(key); i++) {
+        int earlier = versions.isCommitted(order[i]) ? previousAppend(transactions, order[i]) : -1;
         if (earlier >= 0 && (i == 0 || order[i - 1] != earlier)) {
-          reordered(transactions, earlier, order[i], i, found);
+          reportReordered(transactions, earlier, order[i], i, anomalies);
           return; // Finding the reader takes a pass over the history, so one example must do.
         }
       }
@@ -141,9 +142,11 @@ final class ListAnomalies {
   }
 
   /** Returns the element that the writer of {@code version} appended just before it, or -1. */
-  private static int appendBefore(Transactions transactions, int version) {
-    int write = transactions.versions.write(version);
-    for (int op = write - 1; op >= transactions.first(transactions.writer(version)); op--) {
+  private static int previousAppend(Transactions transactions, int version) {
+    int write = transactions.versions.writeOf(version);
+    for (int op = write - 1;
+        op >= transactions.firstOperation(transactions.writer(version));
+        op--) {
       if (transactions.isWrite(op) && transactions.key(op) == transactions.key(write)) {
         return transactions.value(op);
       }
@@ -151,32 +154,32 @@ final class ListAnomalies {
     return -1;
   }
 
-  private static void reordered(
-      Transactions transactions, int earlier, int version, int index, AnomalyCollector found) {
+  private static void reportReordered(
+      Transactions transactions, int earlier, int version, int index, AnomalyCollector anomalies) {
     VersionTable versions = transactions.versions;
     int read =
-        IntStream.range(0, transactions.operations())
+        IntStream.range(0, transactions.operationCount())
             .filter(op -> transactions.key(op) == versions.keyOf(version))
             .filter(op -> transactions.isRead(op) && transactions.length(op) > index)
             .findFirst()
             .orElseThrow();
     int reader = transactions.transactionOf(read);
     int writer = transactions.writer(version);
-    found.add(
+    anomalies.add(
         Anomaly.INCOMPATIBLE_ORDER,
         versions.keyOf(version),
         key ->
             "T1 read %s as %s, but %s appended %s directly after %s"
                 .formatted(
                     key,
-                    TransactionText.seen(transactions, read),
+                    TransactionText.readResult(transactions, read),
                     reader == writer ? "T1" : "T2",
                     versions.text(version),
                     versions.text(earlier)),
         IntStream.of(reader, writer).distinct().boxed().toArray(Integer[]::new));
   }
 
-  private void dirtyUpdates(int key) {
+  private void findDirtyUpdates(int key) {
     int aborted = -1;
     for (int version : orders.order(key)) {
       if (versions.isAborted(version)) {
@@ -184,14 +187,14 @@ final class ListAnomalies {
       } else if (aborted >= 0
           && versions.isCommitted(version)
           && transactions.get(transactions.writer(version)).isOk()) {
-        int under = aborted;
-        found.add(
+        int abortedVersion = aborted;
+        anomalies.add(
             Anomaly.DIRTY_UPDATE,
             key,
             name ->
                 "T2 appended %s to %s on top of %s, which T1 had appended, but T1 failed"
-                    .formatted(versions.text(version), name, versions.text(under)),
-            transactions.writer(under),
+                    .formatted(versions.text(version), name, versions.text(abortedVersion)),
+            transactions.writer(abortedVersion),
             transactions.writer(version));
         aborted = -1;
       }

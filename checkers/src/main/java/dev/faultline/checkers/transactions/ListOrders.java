@@ -23,7 +23,7 @@ final class ListOrders implements VersionOrder {
   private final BitSet excluded = new BitSet();
 
   /** The keys with two reads of which neither is a prefix of the other. */
-  private final BitSet branched = new BitSet();
+  private final BitSet diverged = new BitSet();
 
   /**
    * For each key, the longest list that was read. {@code orders} holds its versions, and {@code
@@ -32,37 +32,37 @@ final class ListOrders implements VersionOrder {
   private final int[] longest;
 
   private final int[][] orders;
-  private final List<IntList> unseen;
+  private final List<IntList> unobserved;
 
   private final int[][] next;
 
   ListOrders(Transactions transactions) {
     this.transactions = transactions;
     this.versions = transactions.versions;
-    versions.writtenAgain().keySet().forEach(version -> excluded.set(versions.keyOf(version)));
+    versions.ambiguousWrites().keySet().forEach(version -> excluded.set(versions.keyOf(version)));
     excluded.or(transactions.ignoredKeys);
     longest = longest(transactions.lists);
     BitSet seen = new BitSet();
-    orders = new int[versions.keys()][];
+    orders = new int[versions.keyCount()][];
     Arrays.setAll(orders, key -> distinct(transactions.lists.get(longest[key]), seen));
-    unseen = Stream.generate(IntList::new).limit(versions.keys()).toList();
+    unobserved = Stream.generate(IntList::new).limit(versions.keyCount()).toList();
     next = new int[versions.count()][];
     for (int version = 0; version < next.length; version++) {
       next[version] = NONE;
       if (!seen.get(version) && versions.isCommitted(version)) {
-        unseen.get(versions.keyOf(version)).add(version);
+        unobserved.get(versions.keyOf(version)).add(version);
       }
     }
-    IntStream.range(0, versions.keys()).filter(key -> !isExcluded(key)).forEach(this::link);
+    IntStream.range(0, versions.keyCount()).filter(key -> !isExcluded(key)).forEach(this::link);
   }
 
   private int[] longest(ListStore lists) {
-    int[] found = IntStream.range(0, versions.keys()).map(lists::trunk).toArray();
+    int[] found = IntStream.range(0, versions.keyCount()).map(lists::trunk).toArray();
     for (int list = 0; list < lists.count(); list++) {
       int length = lists.get(list).size();
       int key = length == 0 ? -1 : versions.keyOf(lists.get(list).get(0));
       if (key >= 0 && list != lists.trunk(key)) {
-        branched.set(key);
+        diverged.set(key);
         found[key] = length > lists.get(found[key]).size() ? list : found[key];
       }
     }
@@ -78,7 +78,7 @@ final class ListOrders implements VersionOrder {
 
   /** Records the direct successors of each version of {@code key}. */
   private void link(int key) {
-    int[] following = unseen(key);
+    int[] following = unobserved(key);
     for (int i = orders[key].length - 1; i >= 0; i--) {
       int version = orders[key][i];
       next[version] = following;
@@ -99,8 +99,8 @@ final class ListOrders implements VersionOrder {
    * Returns whether the version order of {@code key} is unreliable, because the key is excluded or
    * its reads are incompatible.
    */
-  boolean isDoubtful(int key) {
-    return excluded.get(key) || branched.get(key);
+  boolean isUnreliable(int key) {
+    return excluded.get(key) || diverged.get(key);
   }
 
   int[] order(int key) {
@@ -111,22 +111,23 @@ final class ListOrders implements VersionOrder {
    * Returns the versions of {@code key} that may have committed but are not in the longest list
    * that was read.
    */
-  int[] unseen(int key) {
-    return unseen.get(key).toArray();
+  int[] unobserved(int key) {
+    return unobserved.get(key).toArray();
   }
 
   /**
    * Returns whether the list that {@code read} returned is a prefix of the longest list of its key.
    */
-  boolean isAlong(int read) {
+  boolean isPrefixOfLongest(int read) {
     int list = longest[transactions.key(read)];
     return transactions.value(read) == list
         || IntStream.range(0, transactions.length(read))
-            .allMatch(i -> transactions.seen(read, i) == transactions.lists.get(list).get(i));
+            .allMatch(
+                i -> transactions.versionRead(read, i) == transactions.lists.get(list).get(i));
   }
 
   @Override
-  public boolean isLeftBehind(int version) {
+  public boolean isInstalled(int version) {
     return versions.isCommitted(version) && !isExcluded(versions.keyOf(version));
   }
 

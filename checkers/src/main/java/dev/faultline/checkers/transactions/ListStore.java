@@ -39,9 +39,10 @@ final class ListStore {
       if (i == trunk.size()) {
         trunk.add(versions.version(key, code));
       } else if (versions.code(trunk.get(i)) != code) {
-        IntList stray = new IntList();
-        elements.forEach(each -> stray.add(versions.version(key, versions.values.encode(each))));
-        lists.add(stray);
+        IntList divergent = new IntList();
+        elements.forEach(
+            each -> divergent.add(versions.version(key, versions.values.encode(each))));
+        lists.add(divergent);
         return lists.size() - 1;
       }
     }

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.transactions;
 
+import dev.faultline.checkers.history.EventSyntax;
 import dev.faultline.checkers.history.EventType;
-import dev.faultline.checkers.history.EventWords;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
@@ -18,7 +18,7 @@ final class MicroOperations {
 
   private static final String READ = "r";
   private static final String DELETE = "delete";
-  private static final int PARTS = 3;
+  private static final int MICRO_OPERATION_SIZE = 3;
 
   private final Transactions transactions;
   private final Workload workload;
@@ -33,24 +33,24 @@ final class MicroOperations {
 
   /** Gives the reads and deletes of a transaction a third part if they have none. */
   static Json padded(Json value) {
-    return withWholeDeletes(EventWords.withWholeReads(value));
+    return withPaddedDeletes(EventSyntax.padShortReads(value));
   }
 
-  static Json withWholeDeletes(Json value) {
+  static Json withPaddedDeletes(Json value) {
     List<Json> steps = Members.elements(value);
-    List<Json> whole = null;
+    List<Json> result = null;
     for (int i = 0; i < steps.size(); i++) {
       if (steps.get(i) instanceof Json.Array(List<Json> parts)
           && parts.size() == 2
           && function(parts).equals(DELETE)) {
-        whole = whole == null ? new ArrayList<>(steps) : whole;
-        whole.set(i, Json.array(parts.getFirst(), parts.getLast(), Json.NULL));
+        result = result == null ? new ArrayList<>(steps) : result;
+        result.set(i, Json.array(parts.getFirst(), parts.getLast(), Json.NULL));
       }
     }
-    return whole == null ? value : new Json.Array(whole);
+    return result == null ? value : new Json.Array(result);
   }
 
-  /** Returns whether {@link #problem} has met a scan. */
+  /** Returns whether {@link #validate} has met a scan. */
   boolean hasSeenScan() {
     return hasSeenScan;
   }
@@ -58,31 +58,33 @@ final class MicroOperations {
   /**
    * An error in the value of a transaction.
    *
-   * @param operation the index of the micro-operation, or {@link HistoryProblems#WHOLE}
+   * @param operation the index of the micro-operation, or {@link
+   *     HistoryProblems#ENTIRE_TRANSACTION}
    * @param text the error message
    */
-  record Mistake(int operation, String text) {}
+  record ValidationError(int operation, String text) {}
 
-  @Nullable Mistake problem(Json value) {
+  @Nullable ValidationError validate(Json value) {
     if (!(value instanceof Json.Array(List<Json> operations))) {
-      return new Mistake(HistoryProblems.WHOLE, "expected a list of micro-operations");
+      return new ValidationError(
+          HistoryProblems.ENTIRE_TRANSACTION, "expected a list of micro-operations");
     }
     for (int i = 0; i < operations.size(); i++) {
-      String problem = problemOf(operations.get(i));
+      String problem = validateOperation(operations.get(i));
       if (problem != null) {
-        return new Mistake(i, problem + " " + JsonWriter.toString(operations.get(i)));
+        return new ValidationError(i, problem + " " + JsonWriter.toString(operations.get(i)));
       }
     }
     return null;
   }
 
-  private @Nullable String problemOf(Json operation) {
+  private @Nullable String validateOperation(Json operation) {
     if (!(operation instanceof Json.Array(List<Json> parts))
-        || parts.size() != PARTS
-        || !(parts.get(0) instanceof Json.Text(String word))) {
+        || parts.size() != MICRO_OPERATION_SIZE
+        || !(parts.get(0) instanceof Json.Text(String name))) {
       return "malformed micro-operation";
     }
-    String f = EventWords.microOperation(word);
+    String f = EventSyntax.microOperation(name);
     Json value = parts.get(2);
     if (workload == Workload.WR) {
       return switch (f) {
@@ -90,7 +92,7 @@ final class MicroOperations {
         case DELETE -> value instanceof Json.Null ? null : "a delete with a value";
         case "scan", "rp" -> {
           hasSeenScan = true;
-          yield ScanExpander.problem(f, parts.get(1), value);
+          yield ScanExpander.validate(f, parts.get(1), value);
         }
         default -> "unknown micro-operation (workload wr has r, w, insert, delete, scan and rp)";
       };
@@ -106,39 +108,41 @@ final class MicroOperations {
     return workload == Workload.APPEND && !isList ? "a read whose result is not a list" : null;
   }
 
-  @Nullable Mistake difference(Json asked, Json answered) {
-    List<Json> first = asked instanceof Json.Array(List<Json> operations) ? operations : List.of();
-    List<Json> second = ((Json.Array) answered).values();
-    int same = 0;
-    while (same < Math.min(first.size(), second.size())
-        && isRepeated(first.get(same), ((Json.Array) second.get(same)).values())) {
-      same++;
+  @Nullable ValidationError findMismatch(Json invoked, Json completed) {
+    List<Json> first =
+        invoked instanceof Json.Array(List<Json> operations) ? operations : List.of();
+    List<Json> second = ((Json.Array) completed).values();
+    int matched = 0;
+    while (matched < Math.min(first.size(), second.size())
+        && matchesInvocation(first.get(matched), ((Json.Array) second.get(matched)).values())) {
+      matched++;
     }
-    if (same == first.size() && same == second.size()) {
+    if (matched == first.size() && matched == second.size()) {
       return null;
     }
-    Mistake unasked = problem(asked);
-    if (unasked != null) {
-      return new Mistake(HistoryProblems.WHOLE, "malformed invocation: " + unasked.text());
+    ValidationError invocationError = validate(invoked);
+    if (invocationError != null) {
+      return new ValidationError(
+          HistoryProblems.ENTIRE_TRANSACTION, "malformed invocation: " + invocationError.text());
     }
     return first.size() != second.size()
-        ? new Mistake(
-            HistoryProblems.WHOLE,
+        ? new ValidationError(
+            HistoryProblems.ENTIRE_TRANSACTION,
             "the completion has a different number of micro-operations than the invocation")
-        : new Mistake(
-            same,
+        : new ValidationError(
+            matched,
             "the completion does not repeat micro-operation "
-                + JsonWriter.toString(first.get(same)));
+                + JsonWriter.toString(first.get(matched)));
   }
 
-  private boolean isRepeated(Json asked, List<Json> answered) {
-    return asked instanceof Json.Array(List<Json> parts)
-        && parts.size() == PARTS
-        && parts.get(0).equals(answered.get(0))
-        && parts.get(1).equals(answered.get(1))
+  private boolean matchesInvocation(Json invoked, List<Json> completed) {
+    return invoked instanceof Json.Array(List<Json> parts)
+        && parts.size() == MICRO_OPERATION_SIZE
+        && parts.get(0).equals(completed.get(0))
+        && parts.get(1).equals(completed.get(1))
         && (isReadOnly(parts)
-            ? parts.get(2) instanceof Json.Null || problemOf(asked) == null
-            : parts.get(2).equals(answered.get(2)));
+            ? parts.get(2) instanceof Json.Null || validateOperation(invoked) == null
+            : parts.get(2).equals(completed.get(2)));
   }
 
   /** Registers the keys of a transaction that is added later. */
@@ -148,7 +152,7 @@ final class MicroOperations {
       if (!isScan(parts)) {
         int unused = transactions.versions.key(parts.get(1));
       } else if (outcome == EventType.OK) {
-        scans.expect(selection(parts), parts.get(2));
+        scans.registerKeys(selection(parts), parts.get(2));
       }
     }
   }
@@ -170,10 +174,10 @@ final class MicroOperations {
       }
       if (outcome == EventType.OK && i < revisions.size()) {
         if (revisions.get(i) instanceof Json.Int(long revision)) {
-          transactions.noteRevision(revision);
+          transactions.recordRevision(revision);
         }
       } else if (outcome == EventType.OK && !isRead(parts) && headerRevision != Revisions.UNKNOWN) {
-        transactions.noteRevision(headerRevision);
+        transactions.recordRevision(headerRevision);
       }
     }
   }
@@ -197,7 +201,7 @@ final class MicroOperations {
 
   private static String function(List<Json> parts) {
     return !parts.isEmpty() && parts.getFirst() instanceof Json.Text(String f)
-        ? EventWords.microOperation(f)
+        ? EventSyntax.microOperation(f)
         : "";
   }
 }

@@ -49,7 +49,7 @@ final class OrderCheck {
 
   private @Nullable Witness witness;
   private @Nullable Refutation refutation;
-  private @Nullable String undecided;
+  private @Nullable String undecidedReason;
 
   OrderCheck(TransactionAnalysis analysis, Deadline deadline, long memoryBytes) {
     this.analysis = analysis;
@@ -68,8 +68,8 @@ final class OrderCheck {
   }
 
   /** Returns why a requested model could not be decided, or null if all were. */
-  @Nullable String undecided() {
-    return undecided;
+  @Nullable String undecidedReason() {
+    return undecidedReason;
   }
 
   void run(TransactionOptions options) {
@@ -82,16 +82,16 @@ final class OrderCheck {
       } else if (level.isPresent()) {
         boolean unused = holds(level.get());
       } else if (ModelLattice.implies(model, ConsistencyModel.READ_COMMITTED)) {
-        bracket(model);
+        decideByAdjacentLevels(model);
       }
     }
-    Set<Anomaly> named = ModelLattice.including(options.anomalies());
+    Set<Anomaly> named = ModelLattice.withSpecialCases(options.anomalies());
     named.removeIf(anomaly -> !anomaly.isFound());
     // Only anti-dependencies depend on write orders that the fast pass cannot see. Any anomaly can
     // depend on the source of an open read.
     if ((named.contains(Anomaly.G_SINGLE_ITEM)
-            || (!named.isEmpty() && analysis.hasOpenReads() && !isExcludedByWeakLevel(named)))
-        && !holdsAbove(level -> ModelLattice.prohibited(level.model()).containsAll(named))
+            || (!named.isEmpty() && analysis.hasAmbiguousReads() && !isExcludedByWeakLevel(named)))
+        && !holdsAtStrongerLevel(level -> ModelLattice.prohibited(level.model()).containsAll(named))
         && !(isSearchable(Level.READ_COMMITTED) && history().isWriteOrderKnown())) {
       leaveUndecided(
           "no forbidden anomaly was found, but the order of some writes is unknown, and the history"
@@ -109,21 +109,21 @@ final class OrderCheck {
         .isPresent();
   }
 
-  private void bracket(ConsistencyModel model) {
-    if (holdsAbove(level -> ModelLattice.implies(level.model(), model))) {
+  private void decideByAdjacentLevels(ConsistencyModel model) {
+    if (holdsAtStrongerLevel(level -> ModelLattice.implies(level.model(), model))) {
       return;
     }
-    Level below =
+    Level weakerLevel =
         Stream.of(Level.CAUSAL, Level.READ_ATOMIC)
             .filter(level -> ModelLattice.implies(model, level.model()))
             .findFirst()
             .orElse(Level.READ_COMMITTED);
-    if (holds(below)
+    if (holds(weakerLevel)
         && !(DECIDED_BY_KNOWN_ORDER.contains(model) && history().isWriteOrderKnown())) {
       leaveUndecided(
           "the history is %s but not %s, and this checker cannot decide %s, which lies between them"
               .formatted(
-                  below.model().word(),
+                  weakerLevel.model().word(),
                   weakest(level -> ModelLattice.implies(level.model(), model))
                       .orElseThrow()
                       .model()
@@ -137,7 +137,7 @@ final class OrderCheck {
   }
 
   /** Returns whether the weakest level from snapshot isolation upwards that suffices holds. */
-  private boolean holdsAbove(Predicate<Level> suffices) {
+  private boolean holdsAtStrongerLevel(Predicate<Level> suffices) {
     return weakest(suffices).filter(this::isSearchable).filter(this::holds).isPresent();
   }
 
@@ -172,7 +172,7 @@ final class OrderCheck {
   }
 
   private void leaveUndecided(String reason) {
-    undecided = undecided == null ? reason : undecided;
+    undecidedReason = undecidedReason == null ? reason : undecidedReason;
   }
 
   private Outcome decide(CommittedHistory committed, Level level) {
@@ -180,18 +180,18 @@ final class OrderCheck {
     if (!(outcome instanceof Schedule schedule)) {
       return outcome;
     }
-    String found = "a " + level.model().word() + " order was found, but ";
+    String prefix = "a " + level.model().word() + " order was found, but ";
     try {
-      Transaction wrong =
+      Transaction unexplained =
           Replay.firstUnexplained(
               analysis.transactions, committed.scans(), level, schedule, deadline);
-      return wrong == null
+      return unexplained == null
           ? schedule
           : new Outcome.Undecided(
               "%sit does not explain transaction #%d; this is a bug in Faultline, please report it"
-                  .formatted(found, wrong.invocation()));
+                  .formatted(prefix, unexplained.invocation()));
     } catch (OutOfTimeException unused) {
-      return new Outcome.Undecided(found + "its replay timed out; give the check more time");
+      return new Outcome.Undecided(prefix + "its replay timed out; give the check more time");
     }
   }
 

@@ -17,7 +17,7 @@ final class ReadAnomalies {
 
   private final Transactions transactions;
   private final VersionTable versions;
-  private final AnomalyCollector found;
+  private final AnomalyCollector anomalies;
 
   /**
    * For each key, the index of the first aborted element in its trunk. {@code firstGarbage} holds
@@ -27,28 +27,28 @@ final class ReadAnomalies {
 
   private final int[] firstGarbage;
 
-  ReadAnomalies(Transactions transactions, AnomalyCollector found) {
+  ReadAnomalies(Transactions transactions, AnomalyCollector anomalies) {
     this.transactions = transactions;
     this.versions = transactions.versions;
-    this.found = found;
+    this.anomalies = anomalies;
     firstAborted = firstInTrunks(versions::isAborted);
     firstGarbage = firstInTrunks(this::isGarbage);
   }
 
-  private int[] firstInTrunks(IntPredicate what) {
+  private int[] firstInTrunks(IntPredicate predicate) {
     ListStore lists = transactions.lists;
-    return IntStream.range(0, versions.keys())
+    return IntStream.range(0, versions.keyCount())
         .mapToObj(key -> lists.get(lists.trunk(key)))
-        .mapToInt(trunk -> first(trunk.size(), place -> what.test(trunk.get(place))))
+        .mapToInt(trunk -> firstIndex(trunk.size(), index -> predicate.test(trunk.get(index))))
         .toArray();
   }
 
-  private static int first(int length, IntPredicate what) {
-    int place = 0;
-    while (place < length && !what.test(place)) {
-      place++;
+  private static int firstIndex(int length, IntPredicate predicate) {
+    int index = 0;
+    while (index < length && !predicate.test(index)) {
+      index++;
     }
-    return place;
+    return index;
   }
 
   /**
@@ -59,20 +59,20 @@ final class ReadAnomalies {
     transactions.forEachRead(read -> {
       int t = transactions.transactionOf(read);
       if (!excluded.test(transactions.key(read))) {
-        aborted(t, read);
-        garbage(t, read);
-        intermediate(t, read);
+        checkAbortedRead(t, read);
+        checkGarbageRead(t, read);
+        checkIntermediateRead(t, read);
       }
       if (transactions.duplicateRows.get(read)) {
-        found.add(
+        anomalies.add(
             Anomaly.INTERNAL,
             "Duplicate row",
             transactions.key(read),
             key -> "one scan of T1 returned " + key + " twice",
             t);
-      } else if (contradictsPast(t, read)) {
-        boolean isChanged = isWritten(transactions.first(t), read, read);
-        found.add(
+      } else if (contradictsEarlierOperations(t, read)) {
+        boolean isChanged = isWritten(transactions.firstOperation(t), read, read);
+        anomalies.add(
             Anomaly.INTERNAL,
             isChanged ? null : CommonName.NON_REPEATABLE_READ,
             transactions.key(read),
@@ -80,25 +80,25 @@ final class ReadAnomalies {
                 "T1 read %s as %s, which contradicts its own earlier reads%s"
                     .formatted(
                         key,
-                        TransactionText.seen(transactions, read),
-                        isChanged ? did(" and appends", " and writes") : ""),
+                        TransactionText.readResult(transactions, read),
+                        isChanged ? byWorkload(" and appends", " and writes") : ""),
             t);
       }
-      future(t, read);
+      checkFutureRead(t, read);
     });
-    for (int op = 0; op < transactions.operations(); op++) {
-      if (transactions.isOpen(op)) {
-        transactions.openReads().check(op, found);
+    for (int op = 0; op < transactions.operationCount(); op++) {
+      if (transactions.isAmbiguousRead(op)) {
+        transactions.ambiguousReads().check(op, anomalies);
       }
     }
-    transactions.scans.reads().stream().filter(transactions::isRead).forEach(this::unmatchedRow);
+    transactions.scans.reads().stream().filter(transactions::isRead).forEach(this::checkScannedRow);
   }
 
-  private void unmatchedRow(int read) {
+  private void checkScannedRow(int read) {
     Selection selection = Objects.requireNonNull(transactions.selection(read));
     int version = transactions.value(read);
     if (!selection.matches(versions.values.decode(versions.code(version)))) {
-      found.add(
+      anomalies.add(
           Anomaly.GARBAGE_READ,
           transactions.key(read),
           key ->
@@ -108,35 +108,35 @@ final class ReadAnomalies {
     }
   }
 
-  private String did(String toLists, String toRegisters) {
-    return transactions.workload == Workload.APPEND ? toLists : toRegisters;
+  private String byWorkload(String forLists, String forRegisters) {
+    return transactions.workload == Workload.APPEND ? forLists : forRegisters;
   }
 
-  private void aborted(int t, int read) {
-    int aborted = first(read, firstAborted, versions::isAborted);
+  private void checkAbortedRead(int t, int read) {
+    int aborted = firstIndex(read, firstAborted, versions::isAborted);
     if (aborted < transactions.length(read)) {
-      int version = transactions.seen(read, aborted);
-      found.add(
+      int version = transactions.versionRead(read, aborted);
+      anomalies.add(
           Anomaly.G1A,
           transactions.key(read),
           key ->
               "T1 saw T2's %s of %s to %s, but T2 failed"
-                  .formatted(did("append", "write"), versions.text(version), key),
+                  .formatted(byWorkload("append", "write"), versions.text(version), key),
           t,
           transactions.writer(version));
     }
   }
 
-  private void garbage(int t, int read) {
-    int garbage = first(read, firstGarbage, this::isGarbage);
+  private void checkGarbageRead(int t, int read) {
+    int garbage = firstIndex(read, firstGarbage, this::isGarbage);
     if (garbage < transactions.length(read) && !transactions.problems.mayLackWrites()) {
-      int version = transactions.seen(read, garbage);
-      found.add(
+      int version = transactions.versionRead(read, garbage);
+      anomalies.add(
           Anomaly.GARBAGE_READ,
           transactions.key(read),
           key ->
               "T1 saw %s in %s, but no transaction %s it"
-                  .formatted(versions.text(version), key, did("appended", "wrote")),
+                  .formatted(versions.text(version), key, byWorkload("appended", "wrote")),
           t);
     }
   }
@@ -146,26 +146,28 @@ final class ReadAnomalies {
    * history began.
    */
   private boolean isGarbage(int version) {
-    return versions.isGarbage(version) && !versions.wasHeldBefore(version);
+    return versions.isGarbage(version) && !versions.isPreloaded(version);
   }
 
-  private int first(int read, int[] inTrunk, IntPredicate what) {
-    return transactions.isAlongTrunk(read)
+  private int firstIndex(int read, int[] inTrunk, IntPredicate predicate) {
+    return transactions.isTrunkPrefix(read)
         ? inTrunk[transactions.key(read)]
-        : first(transactions.length(read), place -> what.test(transactions.seen(read, place)));
+        : firstIndex(
+            transactions.length(read),
+            index -> predicate.test(transactions.versionRead(read, index)));
   }
 
-  private void intermediate(int t, int read) {
-    int last = transactions.seen(read);
+  private void checkIntermediateRead(int t, int read) {
+    int last = transactions.versionRead(read);
     if (versions.isIntermediate(last)
         && versions.isCommitted(last)
         && transactions.writer(last) != t) {
-      found.add(
+      anomalies.add(
           Anomaly.G1B,
           transactions.key(read),
           key ->
               "T1 read an intermediate state of %s, between T2's %s of %s and T2's next change to that key"
-                  .formatted(key, did("append", "write"), versions.text(last)),
+                  .formatted(key, byWorkload("append", "write"), versions.text(last)),
           t,
           transactions.writer(last));
     }
@@ -175,10 +177,10 @@ final class ReadAnomalies {
    * Returns whether {@code read} contradicts its transaction's previous read of the key, if any, or
    * its writes since then.
    */
-  private boolean contradictsPast(int t, int read) {
+  private boolean contradictsEarlierOperations(int t, int read) {
     int expected = transactions.length(read);
-    for (int op = read - 1; op >= transactions.first(t); op--) {
-      if (transactions.key(op) != transactions.key(read) || transactions.isOmitted(op)) {
+    for (int op = read - 1; op >= transactions.firstOperation(t); op--) {
+      if (transactions.key(op) != transactions.key(read) || transactions.isOmittedByScan(op)) {
         continue;
       }
       if (transactions.workload == Workload.WR) {
@@ -186,41 +188,41 @@ final class ReadAnomalies {
       }
       if (transactions.isWrite(op)) {
         expected--;
-        if (expected < 0 || transactions.seen(read, expected) != transactions.value(op)) {
+        if (expected < 0 || transactions.versionRead(read, expected) != transactions.value(op)) {
           return true;
         }
       } else if (transactions.isRead(op)) {
-        return transactions.length(op) != expected || !agree(op, read, expected);
+        return transactions.length(op) != expected || !sharePrefix(op, read, expected);
       }
     }
     return false;
   }
 
-  private boolean agree(int one, int other, int length) {
+  private boolean sharePrefix(int one, int other, int length) {
     if (transactions.value(one) == transactions.value(other)) {
       return true; // Both are prefixes of the same stored list.
     }
     for (int i = 0; i < length; i++) {
-      if (transactions.seen(one, i) != transactions.seen(other, i)) {
+      if (transactions.versionRead(one, i) != transactions.versionRead(other, i)) {
         return false;
       }
     }
     return true;
   }
 
-  private void future(int t, int read) {
-    for (int op = read + 1; op < transactions.end(t); op++) {
+  private void checkFutureRead(int t, int read) {
+    for (int op = read + 1; op < transactions.endOperation(t); op++) {
       if (transactions.isWrite(op)
           && transactions.key(op) == transactions.key(read)
           && !versions.isAmbiguous(transactions.value(op))
           && contains(read, transactions.value(op))) {
         int written = transactions.value(op);
-        found.add(
+        anomalies.add(
             Anomaly.FUTURE_READ,
             transactions.key(read),
             key ->
                 "T1 saw %s in %s before T1 itself %s it"
-                    .formatted(versions.text(written), key, did("appended", "wrote")),
+                    .formatted(versions.text(written), key, byWorkload("appended", "wrote")),
             t);
       }
     }
@@ -228,7 +230,7 @@ final class ReadAnomalies {
 
   private boolean contains(int read, int version) {
     for (int i = transactions.length(read) - 1; i >= 0; i--) {
-      if (transactions.seen(read, i) == version) {
+      if (transactions.versionRead(read, i) == version) {
         return true;
       }
     }
@@ -247,9 +249,9 @@ final class ReadAnomalies {
     Arrays.fill(firstUpdater, NONE);
     transactions.forEachRead(read -> {
       int t = transactions.transactionOf(read);
-      int seen = transactions.seen(read);
-      if (!transactions.isFirst(read)
-          || !isWritten(read + 1, transactions.end(t), read)
+      int seen = transactions.versionRead(read);
+      if (!transactions.isFirstAccess(read)
+          || !isWritten(read + 1, transactions.endOperation(t), read)
           || versions.isAmbiguous(seen)) {
         return;
       }
@@ -257,12 +259,12 @@ final class ReadAnomalies {
       if (other == NONE) {
         firstUpdater[seen] = t;
       } else {
-        found.add(
+        anomalies.add(
             Anomaly.LOST_UPDATE,
             transactions.key(read),
             key ->
                 "T1 and T2 both read %s as %s, and each then wrote it without seeing the other's write"
-                    .formatted(key, state(seen)),
+                    .formatted(key, describeVersion(seen)),
             other,
             t);
       }
@@ -276,23 +278,23 @@ final class ReadAnomalies {
    *
    * <p>If the version order is known, the dependency graph already contains this cycle.
    */
-  void findUnrepeatableReads() {
+  void findNonRepeatableReads() {
     transactions.forEachRead(read -> {
       int t = transactions.transactionOf(read);
       int before = read - 1;
-      while (before >= transactions.first(t)
+      while (before >= transactions.firstOperation(t)
           && !(transactions.isRead(before) && transactions.key(before) == transactions.key(read))) {
         before--;
       }
-      if (before < transactions.first(t)) {
+      if (before < transactions.firstOperation(t)) {
         return;
       }
-      int first = transactions.seen(before);
-      int second = transactions.seen(read);
-      if (isOfAnother(first, t)
-          && isOfAnother(second, t)
+      int first = transactions.versionRead(before);
+      int second = transactions.versionRead(read);
+      if (isExternalVersion(first, t)
+          && isExternalVersion(second, t)
           && writerOrNone(first) != writerOrNone(second)) {
-        found.add(
+        anomalies.add(
             Anomaly.G_SINGLE_ITEM,
             CommonName.NON_REPEATABLE_READ,
             transactions.key(read),
@@ -311,7 +313,7 @@ final class ReadAnomalies {
    * Returns whether {@code version} is the initial state or was installed by a transaction other
    * than {@code t}.
    */
-  private boolean isOfAnother(int version, int t) {
+  private boolean isExternalVersion(int version, int t) {
     return versions.isInitial(version)
         || (versions.isCommitted(version)
             && !versions.isIntermediate(version)
@@ -335,7 +337,7 @@ final class ReadAnomalies {
    * Describes the version that both transactions of a lost update read. For lists, only the last
    * elements are known to be equal.
    */
-  private String state(int seen) {
+  private String describeVersion(int seen) {
     return transactions.workload == Workload.WR
         ? versions.text(seen)
         : versions.isInitial(seen) ? "[]" : "a list that ends in " + versions.text(seen);

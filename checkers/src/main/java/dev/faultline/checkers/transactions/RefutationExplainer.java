@@ -24,12 +24,13 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
     return dependencies.transactions();
   }
 
-  private List<Case> shown() {
+  private List<Case> displayedCases() {
     return refutation.cases().subList(0, Math.min(MAX_CASES, refutation.cases().size()));
   }
 
-  private CycleExplainer explainer(Case each) {
-    return new CycleExplainer(dependencies, each.cycle(), refutation.members(), each.steps());
+  private CycleExplainer explainer(Case proofCase) {
+    return new CycleExplainer(
+        dependencies, proofCase.cycle(), refutation.members(), proofCase.steps());
   }
 
   /**
@@ -45,7 +46,7 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
                 || each.steps().stream()
                     .anyMatch(step ->
                         step.fromOperation() >= 0
-                            && transactions().isOmitted(step.fromOperation())))
+                            && transactions().isOmittedByScan(step.fromOperation())))
         .max(Comparator.comparingInt(each -> each.cycle().length()))
         .map(each -> CommonName.of(explainer(each)))
         .orElse(null);
@@ -61,16 +62,16 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
     if (cases.size() == 1) {
       return explainer(cases.getFirst()).sentence();
     }
-    List<Integer> open =
+    List<Integer> ambiguousReads =
         cases.stream()
             .flatMap(each -> each.sources().stream())
             .map(Refutation.Source::read)
             .distinct()
             .toList();
-    if (!open.isEmpty()) {
-      return open.stream()
+    if (!ambiguousReads.isEmpty()) {
+      return ambiguousReads.stream()
           .limit(2)
-          .map(read -> TransactionText.observation(transactions(), read, ownerOf(read)))
+          .map(read -> TransactionText.describeRead(transactions(), read, transactionNameOf(read)))
           .collect(
               Collectors.joining(" and ", "", ", but every way to explain this creates a cycle"));
     }
@@ -95,7 +96,7 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
   }
 
   private IntStream writtenKeys(int t) {
-    return IntStream.range(transactions().first(t), transactions().end(t))
+    return IntStream.range(transactions().firstOperation(t), transactions().endOperation(t))
         .filter(transactions()::isWrite)
         .map(transactions()::key);
   }
@@ -116,7 +117,7 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
   /** Returns the lines of the proof. */
   List<String> proof() {
     List<String> lines = new ArrayList<>();
-    for (Case each : shown()) {
+    for (Case each : displayedCases()) {
       if (each.isUnconditional()) {
         lines.addAll(explainer(each).proof());
       } else {
@@ -140,41 +141,41 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
     return lines;
   }
 
-  private String condition(Case each) {
+  private String condition(Case proofCase) {
     return Stream.concat(
-            each.sources().stream().map(this::condition),
-            each.assumptions().stream()
+            proofCase.sources().stream().map(this::condition),
+            proofCase.assumptions().stream()
                 .map(order ->
-                    ownerOf(order.earlierWrite())
+                    transactionNameOf(order.earlierWrite())
                         + " commits before "
-                        + ownerOf(order.laterWrite())))
+                        + transactionNameOf(order.laterWrite())))
         .collect(Collectors.joining(" and ", "if ", ""));
   }
 
   private String condition(Refutation.Source source) {
-    return ownerOf(source.read())
+    return transactionNameOf(source.read())
         + " saw "
         + (source.write() < 0
             ? "the initial state of "
                 + transactions().versions.keyName(transactions().key(source.read()))
-            : ownerOf(source.write())
+            : transactionNameOf(source.write())
                 + "'s "
-                + TransactionText.change(transactions(), source.write()));
+                + TransactionText.describeWrite(transactions(), source.write()));
   }
 
-  private String ownerOf(int operation) {
+  private String transactionNameOf(int operation) {
     return name(transactions().transactionOf(operation));
   }
 
   /** Draws the cycles one below the other, or returns null if there are none. */
   @Nullable String diagram(String title) {
-    if (shown().isEmpty()) {
+    if (displayedCases().isEmpty()) {
       return null;
     }
-    return CycleDiagram.of(
+    return CycleDiagram.render(
         title,
-        shown().stream().map(this::explainer).toList(),
-        shown().stream()
+        displayedCases().stream().map(this::explainer).toList(),
+        displayedCases().stream()
             .map(each -> each.isUnconditional() ? title : title + ", " + condition(each))
             .toList());
   }

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.transactions.Dependencies.VersionOrder;
-import dev.faultline.checkers.transactions.StepGraph.Step;
+import dev.faultline.checkers.transactions.VersionGraph.Edge;
 import dev.faultline.checkers.transactions.graph.Deadline.OutOfTimeException;
 import dev.faultline.checkers.transactions.graph.Dependency;
 import dev.faultline.checkers.transactions.graph.DependencyGraph;
@@ -32,10 +32,10 @@ final class RegisterOrders implements VersionOrder {
 
   private final Transactions transactions;
   private final VersionTable versions;
-  private final VersionSteps sources;
+  private final VersionEdges sources;
   private final Set<VersionSource> assumed;
-  private final AnomalyCollector found;
-  private final StepGraph known;
+  private final AnomalyCollector anomalies;
+  private final VersionGraph knownOrder;
 
   /** For each version, the installed versions that directly follow it. */
   private final int[][] next;
@@ -46,48 +46,48 @@ final class RegisterOrders implements VersionOrder {
    * @param assumed the guarantees that are assumed to hold for all registers
    * @throws OutOfTimeException if the deadline of {@code sources} passes
    */
-  RegisterOrders(VersionSteps sources, Set<VersionSource> assumed, AnomalyCollector found) {
+  RegisterOrders(VersionEdges sources, Set<VersionSource> assumed, AnomalyCollector anomalies) {
     this.transactions = sources.transactions();
     this.versions = transactions.versions;
     this.sources = sources;
     this.assumed = assumed;
-    this.found = found;
-    List<Step> steps = new ArrayList<>();
+    this.anomalies = anomalies;
+    List<Edge> steps = new ArrayList<>();
     // These sources give each version a fixed position, so they cannot create a cycle, alone or
     // together.
     for (VersionSource source : EnumSet.range(VersionSource.INITIAL_STATE, VersionSource.LISTS)) {
       steps.addAll(sources.of(source));
     }
     for (VersionSource source : assumed.stream().sorted().toList()) {
-      List<Step> both = new ArrayList<>(steps);
-      both.addAll(sources.of(source));
-      steps = isConsistent(both) ? both : steps;
+      List<Edge> combined = new ArrayList<>(steps);
+      combined.addAll(sources.of(source));
+      steps = isConsistent(combined) ? combined : steps;
     }
-    known = new StepGraph(versions.count(), withoutNeedlessInitial(steps));
+    knownOrder = new VersionGraph(versions.count(), withoutRedundantInitialEdges(steps));
     next = new int[versions.count()][];
-    Arrays.setAll(next, this::leftAfter);
+    Arrays.setAll(next, this::nextInstalled);
   }
 
   /** Returns the first installed version on each path from {@code version} in the known order. */
-  private int[] leftAfter(int version) {
-    Set<Integer> left = new LinkedHashSet<>();
-    Set<Integer> passed = new HashSet<>();
-    Deque<Integer> open = new ArrayDeque<>(List.of(version));
-    while (!open.isEmpty()) {
-      for (Step step : known.from(open.remove())) {
+  private int[] nextInstalled(int version) {
+    Set<Integer> installed = new LinkedHashSet<>();
+    Set<Integer> visited = new HashSet<>();
+    Deque<Integer> queue = new ArrayDeque<>(List.of(version));
+    while (!queue.isEmpty()) {
+      for (Edge step : knownOrder.edgesFrom(queue.remove())) {
         int after = step.after();
-        if (isLeftBehind(after)) {
-          left.add(after);
-        } else if (passed.add(after)) {
-          open.add(after);
+        if (isInstalled(after)) {
+          installed.add(after);
+        } else if (visited.add(after)) {
+          queue.add(after);
         }
       }
     }
-    return left.stream().mapToInt(Integer::intValue).toArray();
+    return installed.stream().mapToInt(Integer::intValue).toArray();
   }
 
   @Override
-  public boolean isLeftBehind(int version) {
+  public boolean isInstalled(int version) {
     return versions.isCommitted(version) && !versions.isIntermediate(version);
   }
 
@@ -97,25 +97,28 @@ final class RegisterOrders implements VersionOrder {
   }
 
   @Override
-  public String why(int first, int second, IntFunction<String> names) {
+  public String explain(int first, int second, IntFunction<String> names) {
     int from = transactions.transactionOf(first);
     int to = transactions.transactionOf(second);
     int before = transactions.value(first);
     int after = transactions.value(second);
-    List<Step> direct = known.way(before, after, version -> !isLeftBehind(version));
+    List<Edge> direct = knownOrder.shortestPath(before, after, version -> !isInstalled(version));
     return new VersionOrderExplainer(sources, t -> t == from || t == to, names)
-        .why(before, after, direct.isEmpty() ? known.way(before, after, version -> true) : direct);
+        .explain(
+            before,
+            after,
+            direct.isEmpty() ? knownOrder.shortestPath(before, after, version -> true) : direct);
   }
 
-  RegisterOrders assuming(Set<VersionSource> promised) {
-    Set<VersionSource> all = EnumSet.copyOf(promised);
+  RegisterOrders assuming(Set<VersionSource> guaranteed) {
+    Set<VersionSource> all = EnumSet.copyOf(guaranteed);
     all.addAll(assumed);
-    return new RegisterOrders(sources, all, found);
+    return new RegisterOrders(sources, all, anomalies);
   }
 
   /** Returns whether the system reported a revision for every ordered version. */
   boolean hasAllRevisions() {
-    return known.all().stream()
+    return knownOrder.all().stream()
         .allMatch(step -> sources.revisions().of(step.after()) != Revisions.UNKNOWN);
   }
 
@@ -123,28 +126,28 @@ final class RegisterOrders implements VersionOrder {
    * Returns whether {@code steps} are acyclic. Reports each cyclic component as a {@code
    * cyclic-versions} anomaly.
    */
-  private boolean isConsistent(List<Step> steps) {
+  private boolean isConsistent(List<Edge> steps) {
     DependencyGraph.Builder graph =
         new DependencyGraph.Builder(versions.count(), sources.deadline());
     steps.forEach(step -> graph.add(step.before(), step.after(), Dependency.WW));
-    List<int[]> circles = graph.build().components(sources.deadline());
-    if (circles.isEmpty()) {
+    List<int[]> components = graph.build().components(sources.deadline());
+    if (components.isEmpty()) {
       return true;
     }
-    StepGraph both = new StepGraph(versions.count(), steps);
-    circles.stream()
-        .sorted(Comparator.comparingInt(circle -> versions.keyOf(circle[0])))
+    VersionGraph combined = new VersionGraph(versions.count(), steps);
+    components.stream()
+        .sorted(Comparator.comparingInt(cycle -> versions.keyOf(cycle[0])))
         .forEach(members -> {
           sources.deadline().check();
-          List<Step> circle = both.circle(members);
-          List<Integer> witnesses = sources.witnesses(circle);
-          VersionOrderExplainer story =
+          List<Edge> cycle = combined.shortCycle(members);
+          List<Integer> witnesses = sources.witnesses(cycle);
+          VersionOrderExplainer explainer =
               new VersionOrderExplainer(
                   sources, unused -> false, t -> "T" + (witnesses.indexOf(t) + 1));
-          found.add(
+          anomalies.add(
               Anomaly.CYCLIC_VERSIONS,
               versions.keyOf(members[0]),
-              name -> "the versions of " + name + " form a cycle: " + story.inWords(circle),
+              name -> "the versions of " + name + " form a cycle: " + explainer.describePath(cycle),
               witnesses.toArray(Integer[]::new));
         });
     return false;
@@ -154,7 +157,7 @@ final class RegisterOrders implements VersionOrder {
    * Removes redundant edges from the initial state, keeping only those to versions with no other
    * known predecessor.
    */
-  private List<Step> withoutNeedlessInitial(List<Step> steps) {
+  private List<Edge> withoutRedundantInitialEdges(List<Edge> steps) {
     BitSet preceded = new BitSet();
     steps.stream()
         .filter(step -> !versions.isInitial(step.before()))

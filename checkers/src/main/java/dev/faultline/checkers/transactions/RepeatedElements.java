@@ -36,18 +36,18 @@ final class RepeatedElements {
 
   private final List<Choice> choices = new ArrayList<>();
   private final Set<ConsistencyModel> ruledOut = EnumSet.allOf(ConsistencyModel.class);
-  private @Nullable TransactionAnalysis mildest;
+  private @Nullable TransactionAnalysis leastSevere;
 
   private RepeatedElements(Transactions original) {
     this.original = original;
     this.versions = original.versions;
-    for (int op = 0; op < original.operations(); op++) {
+    for (int op = 0; op < original.operationCount(); op++) {
       if (isRepeated(op)) {
         appends.computeIfAbsent(original.value(op), unused -> new ArrayList<>()).add(op);
       }
     }
     int[] occurrences = new int[versions.count()];
-    for (int key = 0; key < versions.keys(); key++) {
+    for (int key = 0; key < versions.keyCount(); key++) {
       for (int version : original.lists.get(original.lists.trunk(key)).toArray()) {
         List<Integer> all = appends.getOrDefault(version, List.of());
         if (occurrences[version] < all.size() - 1) {
@@ -69,7 +69,7 @@ final class RepeatedElements {
   static @Nullable TransactionAnalysis decide(
       Transactions transactions, Function<Transactions, TransactionAnalysis> analyse) {
     RepeatedElements search = new RepeatedElements(transactions);
-    double steps = transactions.operations();
+    double steps = transactions.operationCount();
     for (Choice choice : search.choices) {
       steps *= choice.appends.size() - choice.occurrence;
     }
@@ -80,20 +80,21 @@ final class RepeatedElements {
     if (unrefuted != null) {
       return unrefuted;
     }
-    Objects.requireNonNull(search.mildest).standsForAllMatchings(search.ruledOut);
-    return search.mildest;
+    Objects.requireNonNull(search.leastSevere).markAllMatchingsInvalid(search.ruledOut);
+    return search.leastSevere;
   }
 
   private @Nullable TransactionAnalysis firstUnrefuted(
       int index, Function<Transactions, TransactionAnalysis> analyse) {
     if (index == choices.size()) {
-      TransactionAnalysis analysis = analyse.apply(distinct());
-      if (analysis.broken().isEmpty()) {
+      TransactionAnalysis analysis = analyse.apply(withDistinctElements());
+      if (analysis.violations().isEmpty()) {
         return analysis;
       }
       ruledOut.retainAll(modelsRuledOut(analysis));
-      if (mildest == null || modelsRuledOut(analysis).size() < modelsRuledOut(mildest).size()) {
-        mildest = analysis;
+      if (leastSevere == null
+          || modelsRuledOut(analysis).size() < modelsRuledOut(leastSevere).size()) {
+        leastSevere = analysis;
       }
       return null;
     }
@@ -115,17 +116,17 @@ final class RepeatedElements {
   }
 
   private static List<ConsistencyModel> modelsRuledOut(TransactionAnalysis analysis) {
-    ModelLattice.Impossible models = analysis.impossible();
-    return Stream.concat(models.not().stream(), models.alsoNot().stream()).toList();
+    ModelLattice.RuledOut models = analysis.ruledOutModels();
+    return Stream.concat(models.weakest().stream(), models.stronger().stream()).toList();
   }
 
   /**
    * Returns the history under the current matching, in which each repeated append has its own
    * version.
    */
-  private Transactions distinct() {
+  private Transactions withDistinctElements() {
     Transactions copy = new Transactions(Workload.APPEND);
-    IntStream.range(0, versions.keys()).mapToObj(versions::name).forEach(copy.versions::key);
+    IntStream.range(0, versions.keyCount()).mapToObj(versions::name).forEach(copy.versions::key);
     copy.lackInitialElements.or(original.lackInitialElements);
     Integer cutOff = original.cutOffAfter();
     if (cutOff != null) {
@@ -134,12 +135,12 @@ final class RepeatedElements {
     int[] renamed =
         IntStream.range(0, versions.count()).map(version -> addTo(copy, version)).toArray();
     int[] written =
-        IntStream.range(0, original.operations())
+        IntStream.range(0, original.operationCount())
             .map(op -> isRepeated(op) ? addTo(copy, original.value(op)) : -1)
             .toArray();
     for (int t = 0; t < original.count(); t++) {
       copy.begin(original.get(t));
-      for (int op = original.first(t); op < original.end(t); op++) {
+      for (int op = original.firstOperation(t); op < original.endOperation(t); op++) {
         if (original.isWrite(op)) {
           copy.addWrite(
               original.key(op), isRepeated(op) ? written[op] : renamed[original.value(op)]);
@@ -158,8 +159,8 @@ final class RepeatedElements {
         copy.versions.add(
             versions.keyOf(version),
             copy.versions.values.encode(versions.values.decode(versions.code(version))));
-    if (versions.wasHeldBefore(version)) {
-      copy.versions.beganIn(added);
+    if (versions.isPreloaded(version)) {
+      copy.versions.markPreloaded(added);
     }
     return added;
   }
@@ -168,7 +169,7 @@ final class RepeatedElements {
     Map<Integer, Integer> occurrences = new HashMap<>();
     int[] elements = new int[original.length(read)];
     for (int i = 0; i < elements.length; i++) {
-      int version = original.seen(read, i);
+      int version = original.versionRead(read, i);
       List<Integer> all = appends.get(version);
       // An occurrence too many becomes a duplicate of the last append.
       elements[i] =

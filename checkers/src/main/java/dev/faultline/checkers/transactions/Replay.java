@@ -54,14 +54,14 @@ final class Replay {
     this.level = level;
     this.schedule = schedule;
     this.deadline = deadline;
-    position = filled(transactions.count());
-    sessionPredecessor = filled(transactions.count());
-    visibleTo = filled(transactions.count());
-    logLength = filled(transactions.operations());
-    logs = Stream.generate(IntList::new).limit(transactions.versions.keys()).toList();
+    position = arrayOfNone(transactions.count());
+    sessionPredecessor = arrayOfNone(transactions.count());
+    visibleTo = arrayOfNone(transactions.count());
+    logLength = arrayOfNone(transactions.operationCount());
+    logs = Stream.generate(IntList::new).limit(transactions.versions.keyCount()).toList();
   }
 
-  private static int[] filled(int length) {
+  private static int[] arrayOfNone(int length) {
     int[] array = new int[length];
     Arrays.fill(array, NONE);
     return array;
@@ -85,20 +85,20 @@ final class Replay {
 
   /** Builds the logs. Every acknowledged transaction must commit once, and no failed one. */
   private int applyWrites() {
-    for (int place = 0; place < schedule.size(); place++) {
-      int t = schedule.transaction(place);
-      int snapshot = schedule.snapshot(place);
-      boolean mayStart = level.reads() == Reads.SNAPSHOT ? snapshot <= place : snapshot == place;
+    for (int index = 0; index < schedule.size(); index++) {
+      int t = schedule.transaction(index);
+      int snapshot = schedule.snapshot(index);
+      boolean mayStart = level.reads() == Reads.SNAPSHOT ? snapshot <= index : snapshot == index;
       if (position[t] != NONE || transactions.get(t).isFailed() || !mayStart) {
         return t;
       }
-      position[t] = place;
-      for (int op = transactions.first(t); op < transactions.end(t); op++) {
+      position[t] = index;
+      for (int op = transactions.firstOperation(t); op < transactions.endOperation(t); op++) {
         if (transactions.isWrite(op)) {
           IntList log = logs.get(transactions.key(op));
           if (!log.isEmpty()
               && positionOf(log.last()) >= snapshot
-              && positionOf(log.last()) < place) {
+              && positionOf(log.last()) < index) {
             return t; // The first committer wins.
           }
           log.add(op);
@@ -134,11 +134,11 @@ final class Replay {
         session.add(t);
       }
     }
-    for (int place = 0; place < schedule.size(); place++) {
-      int t = schedule.transaction(place);
+    for (int index = 0; index < schedule.size(); index++) {
+      int t = schedule.transaction(index);
       IntList session = sessions.get(session(t));
       int before = session == null ? NONE : lastCompletedBefore(t, session);
-      if (before != NONE && lastPosition[before] >= schedule.snapshot(place)) {
+      if (before != NONE && lastPosition[before] >= schedule.snapshot(index)) {
         return t;
       }
       sessionPredecessor[t] = before;
@@ -169,16 +169,18 @@ final class Replay {
   private int locateReads() {
     VersionTable versions = transactions.versions;
     // Each list read is a prefix of its trunk, so each trunk is compared with its log only once.
-    int[] held = new int[logs.size()];
+    int[] preloadedCount = new int[logs.size()];
     int[] matching = new int[logs.size()];
     for (int key = 0; key < logs.size() && transactions.workload == Workload.APPEND; key++) {
       IntList trunk = transactions.lists.get(transactions.lists.trunk(key));
       IntList log = logs.get(key);
-      while (held[key] < trunk.size() && versions.wasHeldBefore(trunk.get(held[key]))) {
-        held[key]++;
+      while (preloadedCount[key] < trunk.size()
+          && versions.isPreloaded(trunk.get(preloadedCount[key]))) {
+        preloadedCount[key]++;
       }
-      while (matching[key] < Math.min(log.size(), trunk.size() - held[key])
-          && transactions.value(log.get(matching[key])) == trunk.get(held[key] + matching[key])) {
+      while (matching[key] < Math.min(log.size(), trunk.size() - preloadedCount[key])
+          && transactions.value(log.get(matching[key]))
+              == trunk.get(preloadedCount[key] + matching[key])) {
         matching[key]++;
       }
     }
@@ -188,15 +190,15 @@ final class Replay {
       }
       int key = transactions.key(read);
       if (transactions.workload == Workload.APPEND) {
-        int length = transactions.length(read) - held[key];
+        int length = transactions.length(read) - preloadedCount[key];
         logLength[read] =
-            transactions.isAlongTrunk(read) && length <= matching[key] ? length : NONE;
-      } else if (transactions.isOpen(read)) {
-        logLength[read] = locateOpen(read);
+            transactions.isTrunkPrefix(read) && length <= matching[key] ? length : NONE;
+      } else if (transactions.isAmbiguousRead(read)) {
+        logLength[read] = locateAmbiguousRead(read);
       } else if (versions.isInitial(transactions.value(read))) {
         logLength[read] = 0;
       } else if (!versions.isGarbage(transactions.value(read))) {
-        logLength[read] = logLength[versions.write(transactions.value(read))];
+        logLength[read] = logLength[versions.writeOf(transactions.value(read))];
       }
       if (logLength[read] < 0) {
         return transactions.transactionOf(read);
@@ -206,15 +208,15 @@ final class Replay {
   }
 
   private boolean hasResult(int operation) {
-    return transactions.isRead(operation) || transactions.isOmitted(operation);
+    return transactions.isRead(operation) || transactions.isOmittedByScan(operation);
   }
 
   /**
    * Returns the state that the schedule assigns to an open read, or {@code NONE} if it has another
    * result.
    */
-  private int locateOpen(int read) {
-    int own = transactions.openReads().ownSource(read);
+  private int locateAmbiguousRead(int read) {
+    int own = transactions.ambiguousReads().ownSource(read);
     int write = own >= 0 ? own : schedule.source(read);
     int key = transactions.key(read);
     int version = write < 0 ? transactions.versions.initial(key) : transactions.value(write);
@@ -226,7 +228,7 @@ final class Replay {
 
   private int checkReads() {
     // For each key, the last write so far. Transactions are visited one after another.
-    int[] lastWrite = filled(logs.size());
+    int[] lastWrite = arrayOfNone(logs.size());
     for (int op = 0; op < logLength.length; op++) {
       deadline.check();
       int t = transactions.transactionOf(op);
@@ -234,7 +236,8 @@ final class Replay {
       if (transactions.isWrite(op)) {
         lastWrite[key] = op;
       } else if (hasResult(op)
-          && !isAllowed(t, op, lastWrite[key] >= transactions.first(t) ? lastWrite[key] : NONE)) {
+          && !isAllowed(
+              t, op, lastWrite[key] >= transactions.firstOperation(t) ? lastWrite[key] : NONE)) {
         return t;
       }
     }
@@ -279,19 +282,21 @@ final class Replay {
     visibleTo[t] = read;
     addObserved(
         t,
-        level.reads() == Reads.MONOTONIC ? scans.statement(read) : transactions.end(t),
+        level.reads() == Reads.MONOTONIC ? scans.statement(read) : transactions.endOperation(t),
         read,
         from);
     for (int i = 0; i < visible.size(); i++) {
       int other = visible.get(i);
-      for (int op = transactions.first(other); op < transactions.end(other); op++) {
+      for (int op = transactions.firstOperation(other);
+          op < transactions.endOperation(other);
+          op++) {
         deadline.check();
         if (transactions.isWrite(op) && transactions.key(op) == transactions.key(read)) {
           return true;
         }
       }
       if (level.reads() == Reads.CAUSAL) {
-        addObserved(other, transactions.end(other), read, from);
+        addObserved(other, transactions.endOperation(other), read, from);
       }
     }
     return false;
@@ -299,7 +304,7 @@ final class Replay {
 
   /** Makes visible what {@code t} observed before the micro-operation {@code end}. */
   private void addObserved(int t, int end, int read, int from) {
-    for (int op = transactions.first(t); op < end; op++) {
+    for (int op = transactions.firstOperation(t); op < end; op++) {
       IntList log = logs.get(transactions.key(op));
       int length = hasResult(op) ? logLength[op] : 0;
       int oldest = transactions.workload == Workload.APPEND ? 0 : Math.max(0, length - 1);

@@ -23,7 +23,7 @@ final class Revisions {
   /** For each version, the first transaction that reported its revision. */
   private final int[] reporters;
 
-  private boolean oneEach = true;
+  private boolean oneRevisionPerTransaction = true;
 
   private Revisions(Transactions transactions, int count) {
     this.transactions = transactions;
@@ -41,19 +41,19 @@ final class Revisions {
    * Determines the revision of each version. Reports an anomaly if a version has two revisions, or
    * two transactions share one.
    */
-  static Revisions of(Transactions transactions, AnomalyCollector found) {
+  static Revisions of(Transactions transactions, AnomalyCollector anomalies) {
     boolean hasRevisions = transactions.hasRevisions();
     Revisions revisions =
         new Revisions(transactions, hasRevisions ? transactions.versions.count() : 0);
     if (hasRevisions) {
-      revisions.collect(found);
-      for (int t = 0; t < transactions.count() && revisions.oneEach; t++) {
-        revisions.oneEach = revisions.ofTransaction(t) >= UNKNOWN;
+      revisions.collect(anomalies);
+      for (int t = 0; t < transactions.count() && revisions.oneRevisionPerTransaction; t++) {
+        revisions.oneRevisionPerTransaction = revisions.ofTransaction(t) >= UNKNOWN;
       }
-      for (int t = 0; t < transactions.count() && revisions.oneEach; t++) {
-        revisions.spread(t, revisions.ofTransaction(t));
+      for (int t = 0; t < transactions.count() && revisions.oneRevisionPerTransaction; t++) {
+        revisions.assignToWrites(t, revisions.ofTransaction(t));
       }
-      revisions.findShared(found);
+      revisions.findDuplicates(anomalies);
     }
     return revisions;
   }
@@ -66,21 +66,21 @@ final class Revisions {
     return revisions.length == 0;
   }
 
-  private void collect(AnomalyCollector found) {
-    for (int op = 0; op < transactions.operations(); op++) {
-      if (transactions.revision(op) > UNKNOWN && isPlain(transactions.value(op))) {
-        recordRevisionOf(op, found);
+  private void collect(AnomalyCollector anomalies) {
+    for (int op = 0; op < transactions.operationCount(); op++) {
+      if (transactions.revision(op) > UNKNOWN && isUniqueFinalVersion(transactions.value(op))) {
+        recordRevisionOf(op, anomalies);
       }
     }
   }
 
-  private boolean isPlain(int version) {
+  private boolean isUniqueFinalVersion(int version) {
     return !versions.isInitial(version)
         && !versions.isAmbiguous(version)
         && !versions.isIntermediate(version);
   }
 
-  private void recordRevisionOf(int op, AnomalyCollector found) {
+  private void recordRevisionOf(int op, AnomalyCollector anomalies) {
     int t = transactions.transactionOf(op);
     int version = transactions.value(op);
     long revision = transactions.revision(op);
@@ -89,7 +89,7 @@ final class Revisions {
       revisions[version] = revision;
       reporters[version] = t;
     } else if (known != revision) {
-      found.add(
+      anomalies.add(
           Anomaly.CYCLIC_VERSIONS,
           transactions.key(op),
           key ->
@@ -103,27 +103,28 @@ final class Revisions {
   /**
    * A revision number, paired with its key if revisions are numbered per key rather than globally.
    */
-  private record Claim(int key, long revision) {}
+  private record KeyRevision(int key, long revision) {}
 
   /**
    * Reports revisions at which two transactions wrote. This happens when a database loses
    * acknowledged writes and resumes numbering from its recovered state.
    */
-  private void findShared(AnomalyCollector found) {
-    Map<Claim, Integer> claims = new HashMap<>();
+  private void findDuplicates(AnomalyCollector anomalies) {
+    Map<KeyRevision, Integer> versionsByRevision = new HashMap<>();
     for (int version = 0; version < revisions.length; version++) {
       if (revisions[version] != UNKNOWN && versions.isCommitted(version)) {
-        int key = oneEach ? 0 : versions.keyOf(version);
-        Integer other = claims.putIfAbsent(new Claim(key, revisions[version]), version);
+        int key = oneRevisionPerTransaction ? 0 : versions.keyOf(version);
+        Integer other =
+            versionsByRevision.putIfAbsent(new KeyRevision(key, revisions[version]), version);
         if (other != null && transactions.writer(other) != transactions.writer(version)) {
-          shared(other, version, found);
+          reportDuplicate(other, version, anomalies);
         }
       }
     }
   }
 
-  private void shared(int one, int other, AnomalyCollector found) {
-    found.add(
+  private void reportDuplicate(int one, int other, AnomalyCollector anomalies) {
+    anomalies.add(
         Anomaly.CYCLIC_VERSIONS,
         versions.keyOf(other),
         key ->
@@ -143,31 +144,31 @@ final class Revisions {
    * or a negative value if they differ.
    */
   private long ofTransaction(int t) {
-    long only = UNKNOWN;
-    for (int op = transactions.first(t); op < transactions.end(t); op++) {
-      if (isLeftBehind(op)) {
+    long common = UNKNOWN;
+    for (int op = transactions.firstOperation(t); op < transactions.endOperation(t); op++) {
+      if (installsVersion(op)) {
         long revision = revisions[transactions.value(op)];
-        if (revision != UNKNOWN && only != UNKNOWN && revision != only) {
+        if (revision != UNKNOWN && common != UNKNOWN && revision != common) {
           return UNKNOWN - 1;
         }
-        only = revision == UNKNOWN ? only : revision;
+        common = revision == UNKNOWN ? common : revision;
       }
     }
-    return only;
+    return common;
   }
 
-  private void spread(int t, long revision) {
-    for (int op = transactions.first(t); op < transactions.end(t); op++) {
-      if (isLeftBehind(op)) {
+  private void assignToWrites(int t, long revision) {
+    for (int op = transactions.firstOperation(t); op < transactions.endOperation(t); op++) {
+      if (installsVersion(op)) {
         revisions[transactions.value(op)] = revision;
       }
     }
   }
 
-  private boolean isLeftBehind(int op) {
+  private boolean installsVersion(int op) {
     // The revision of a retried value belongs to the attempt that did not fail.
     return transactions.isWrite(op)
-        && isPlain(transactions.value(op))
-        && versions.write(transactions.value(op)) == op;
+        && isUniqueFinalVersion(transactions.value(op))
+        && versions.writeOf(transactions.value(op)) == op;
   }
 }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns each scan into one read of every key that it covers. The keys are those that occur anywhere
- * in the history, so all results must be passed to {@link #expect} before the first scan is added.
+ * in the history, so all results must be passed to {@link #registerKeys} before the first scan is
+ * added.
  */
 final class ScanExpander {
   /** The memory that one omitted key takes, including the search. */
@@ -42,9 +43,9 @@ final class ScanExpander {
   /**
    * Whether a row outside its range has shown that the system orders or bounds keys differently.
    */
-  private boolean distrustsRanges;
+  private boolean rangesAreUnreliable;
 
-  private long capacity = Runtime.getRuntime().maxMemory() / OMITTED_KEY_BYTES;
+  private long omittedKeyBudget = Runtime.getRuntime().maxMemory() / OMITTED_KEY_BYTES;
 
   ScanExpander(Transactions transactions) {
     this.transactions = transactions;
@@ -52,7 +53,7 @@ final class ScanExpander {
   }
 
   /** Returns what is wrong with the form of a scan, or null. */
-  static @Nullable String problem(String f, Json argument, Json rows) {
+  static @Nullable String validate(String f, Json argument, Json rows) {
     if (Selection.parse(f, argument) == null) {
       return f.equals("scan")
           ? "a scan whose range is not [from, to] in ascending order"
@@ -67,24 +68,24 @@ final class ScanExpander {
   }
 
   /** Registers the keys in the result of a scan. */
-  void expect(Selection selection, Json rows) {
-    boolean isOfIntegers =
+  void registerKeys(Selection selection, Json rows) {
+    boolean hasIntegerBounds =
         selection instanceof Selection.Range(Json from, Json to)
             && (from instanceof Json.Int || to instanceof Json.Int);
-    hasIntegerRanges |= isOfIntegers;
-    hasTextRanges |= selection instanceof Selection.Range && !isOfIntegers;
+    hasIntegerRanges |= hasIntegerBounds;
+    hasTextRanges |= selection instanceof Selection.Range && !hasIntegerBounds;
     hasRemainders |= selection instanceof Selection.Remainder;
     List<Json> keys = new ArrayList<>();
     if (rows instanceof Json.Obj(Map<String, Json> members)) {
       names.addAll(members.keySet());
       members
           .keySet()
-          .forEach(name -> keys.add(isOfIntegers ? integerOrText(name) : Json.of(name)));
+          .forEach(name -> keys.add(hasIntegerBounds ? integerOrText(name) : Json.of(name)));
     } else {
       Members.elements(rows).forEach(pair -> keys.add(Members.elements(pair).getFirst()));
       keys.forEach(versions::key);
     }
-    distrustsRanges |=
+    rangesAreUnreliable |=
         selection instanceof Selection.Range range && !keys.stream().allMatch(range::contains);
   }
 
@@ -100,7 +101,7 @@ final class ScanExpander {
     if (hasIntegerRanges) {
       int unused = versions.key(integerOrText(name));
     }
-    Json key = versions.keySpelled(name);
+    Json key = versions.keyForMemberName(name);
     if (key != null) {
       return versions.key(key);
     }
@@ -108,7 +109,7 @@ final class ScanExpander {
     if (!transactions.ignoredKeys.get(text)) {
       transactions.problems.add(
           0,
-          HistoryProblems.WHOLE,
+          HistoryProblems.ENTIRE_TRANSACTION,
           "a map cannot tell the keys "
               + name
               + " and \""
@@ -123,13 +124,13 @@ final class ScanExpander {
   private Collection<Integer> covered(Selection selection) {
     if (allKeys == null) {
       names.forEach(this::key);
-      allKeys = IntStream.range(0, versions.keys()).boxed().toList();
+      allKeys = IntStream.range(0, versions.keyCount()).boxed().toList();
       allKeys.stream()
           .filter(key -> Selection.isOrdered(versions.name(key)))
           .forEach(key -> sortedKeys.put(versions.name(key), key));
     }
     if (selection instanceof Selection.Range range) {
-      return distrustsRanges ? List.of() : range.of(sortedKeys);
+      return rangesAreUnreliable ? List.of() : range.of(sortedKeys);
     }
     return allKeys;
   }
@@ -160,13 +161,13 @@ final class ScanExpander {
                 + ", but a range excludes its end and orders strings by code point");
       }
       if (!returned.add(key)) {
-        transactions.duplicateRows.set(transactions.operations());
+        transactions.duplicateRows.set(transactions.operationCount());
       }
       transactions.addScanned(key, row.getValue() instanceof Json.Null ? null : row.getValue());
     }
     for (int key : covered) {
       if (!returned.contains(key)) {
-        if (capacity-- <= 0) {
+        if (omittedKeyBudget-- <= 0) {
           problem.accept("covers more keys than fit in memory; give the check more memory");
           return;
         }
@@ -180,7 +181,8 @@ final class ScanExpander {
    * the history is complete.
    */
   void reportIncomparable() {
-    Consumer<String> problem = text -> transactions.problems.add(0, HistoryProblems.WHOLE, text);
+    Consumer<String> problem =
+        text -> transactions.problems.add(0, HistoryProblems.ENTIRE_TRANSACTION, text);
     if (!sortedKeys.isEmpty()
         && ((hasIntegerRanges && sortedKeys.firstKey() instanceof Json.Text)
             || (hasTextRanges && sortedKeys.lastKey() instanceof Json.Int))) {
@@ -188,7 +190,7 @@ final class ScanExpander {
           "the bounds of a scan and the keys differ in type; use integers or strings for both");
     }
     boolean hasRanges = hasIntegerRanges || hasTextRanges;
-    for (int op = 0; (hasRanges || hasRemainders) && op < transactions.operations(); op++) {
+    for (int op = 0; (hasRanges || hasRemainders) && op < transactions.operationCount(); op++) {
       int key = transactions.key(op);
       if ((!transactions.isWrite(op) && !transactions.isRead(op))
           || transactions.ignoredKeys.get(key)) {

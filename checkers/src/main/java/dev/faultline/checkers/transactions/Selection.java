@@ -1,6 +1,6 @@
 package dev.faultline.checkers.transactions;
 
-import dev.faultline.checkers.history.EventWords;
+import dev.faultline.checkers.history.EventSyntax;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
@@ -58,14 +58,14 @@ sealed interface Selection {
     if (f.equals("scan")) {
       return parts.size() == 2 ? range(parts.getFirst(), parts.getLast()) : null;
     }
-    if (argument.equals(Json.of(true)) || isWord(argument, "true")) {
+    if (argument.equals(Json.of(true)) || isKeyword(argument, "true")) {
       return new All();
     }
-    if (parts.size() == 2 && isWord(parts.getFirst(), "=")) {
+    if (parts.size() == 2 && isKeyword(parts.getFirst(), "=")) {
       return new Equal(parts.getLast());
     }
     return parts.size() == 3
-            && isWord(parts.getFirst(), "mod")
+            && isKeyword(parts.getFirst(), "mod")
             && parts.get(1) instanceof Json.Int(long modulus)
             && modulus != 0
             && parts.get(2) instanceof Json.Int(long remainder)
@@ -84,8 +84,9 @@ sealed interface Selection {
         : null;
   }
 
-  private static boolean isWord(Json value, String word) {
-    return value instanceof Json.Text(String text) && EventWords.microOperation(text).equals(word);
+  private static boolean isKeyword(Json value, String keyword) {
+    return value instanceof Json.Text(String text)
+        && EventSyntax.microOperation(text).equals(keyword);
   }
 
   /** Returns whether {@link #KEY_ORDER} applies to {@code key}. */
@@ -99,7 +100,7 @@ sealed interface Selection {
         && switch (this) {
           case Range unused -> true;
           case All unused -> true;
-          case Equal(Json wanted) -> wanted.equals(value);
+          case Equal(Json expected) -> expected.equals(value);
           case Remainder(long modulus, long remainder) ->
               value instanceof Json.Int(long number) && Math.floorMod(number, modulus) == remainder;
         };
@@ -116,6 +117,6 @@ sealed interface Selection {
   }
 
   private static String bound(Json key) {
-    return key instanceof Json.Null ? "" : VersionTable.spelling(key);
+    return key instanceof Json.Null ? "" : VersionTable.memberName(key);
   }
 }

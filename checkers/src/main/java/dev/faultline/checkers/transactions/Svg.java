@@ -15,10 +15,10 @@ final class Svg {
   static final double CHARACTER_WIDTH = 7.2;
 
   private static final int FONT_SIZE = 12;
-  private static final double CORNER = 6;
+  private static final double CORNER_RADIUS = 6;
 
-  private final StringBuilder drawn = new StringBuilder();
-  private final Formatter out = new Formatter(drawn, Locale.ROOT);
+  private final StringBuilder body = new StringBuilder();
+  private final Formatter out = new Formatter(body, Locale.ROOT);
 
   void box(double left, double top, double width, double height, String fill, String stroke) {
     out.format(
@@ -28,19 +28,19 @@ final class Svg {
   }
 
   /**
-   * Draws {@code text} starting at {@code left} on the baseline {@code y}, with {@code whole} as
+   * Draws {@code text} starting at {@code left} on the baseline {@code y}, with {@code tooltip} as
    * its tooltip.
    */
-  void text(double left, double y, String colour, String text, String whole) {
+  void text(double left, double y, String colour, String text, String tooltip) {
     // The length is fixed, so that the text fits its box in every font.
     out.format(
         "<text x=\"%.1f\" y=\"%.1f\" fill=\"%s\" textLength=\"%.1f\""
             + " lengthAdjust=\"spacingAndGlyphs\" xml:space=\"preserve\">",
         left, y, colour, width(text));
-    if (!whole.equals(text)) {
-      drawn.append("<title>").append(escaped(whole)).append("</title>");
+    if (!tooltip.equals(text)) {
+      body.append("<title>").append(escaped(tooltip)).append("</title>");
     }
-    drawn.append(escaped(text)).append("</text>");
+    body.append(escaped(text)).append("</text>");
   }
 
   /**
@@ -72,7 +72,7 @@ final class Svg {
    */
   private static double[] towards(double x, double y, double toX, double toY) {
     double length = Math.hypot(toX - x, toY - y);
-    double part = length == 0 ? 0 : Math.min(CORNER, length / 2) / length;
+    double part = length == 0 ? 0 : Math.min(CORNER_RADIUS, length / 2) / length;
     return new double[] {x + (toX - x) * part, y + (toY - y) * part};
   }
 
@@ -95,7 +95,7 @@ final class Svg {
             FONT_SIZE,
             escaped(title))
         + "<rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>"
-        + drawn
+        + body
         + "</svg>";
   }
 
@@ -104,36 +104,37 @@ final class Svg {
   }
 
   /**
-   * Returns {@code text}, with its middle replaced by an ellipsis if it has more than {@code most}
-   * characters.
+   * Returns {@code text}, with its middle replaced by an ellipsis if it has more than {@code
+   * maxLength} characters.
    */
-  static String shortened(String text, int most) {
+  static String shortened(String text, int maxLength) {
     int length = text.codePointCount(0, text.length());
-    if (length <= most) {
+    if (length <= maxLength) {
       return text;
     }
-    int half = (most - 1) / 2;
+    int half = (maxLength - 1) / 2;
     return text.substring(0, text.offsetByCodePoints(0, half))
         + "…"
         + text.substring(text.offsetByCodePoints(text.length(), -half));
   }
 
   /**
-   * Wraps {@code text} into lines of at most {@code longest} characters, breaking at spaces where
-   * possible. Text beyond {@code most} lines is replaced by an ellipsis.
+   * Wraps {@code text} into lines of at most {@code maxLength} characters, breaking at spaces where
+   * possible. Text beyond {@code maxLines} lines is replaced by an ellipsis.
    */
-  static List<String> lines(String text, int longest, int most) {
+  static List<String> wrap(String text, int maxLength, int maxLines) {
     List<String> lines = new ArrayList<>();
     String rest = text;
-    while (rest.codePointCount(0, rest.length()) > longest && lines.size() < most - 1) {
-      int end = rest.offsetByCodePoints(0, longest);
+    while (rest.codePointCount(0, rest.length()) > maxLength && lines.size() < maxLines - 1) {
+      int end = rest.offsetByCodePoints(0, maxLength);
       int space = rest.lastIndexOf(' ', end);
       int cut = space > 0 ? space : end;
       lines.add(rest.substring(0, cut));
       rest = rest.substring(cut).stripLeading();
     }
-    boolean isLeft = rest.codePointCount(0, rest.length()) > longest;
-    lines.add(isLeft ? rest.substring(0, rest.offsetByCodePoints(0, longest - 1)) + "…" : rest);
+    boolean overflows = rest.codePointCount(0, rest.length()) > maxLength;
+    lines.add(
+        overflows ? rest.substring(0, rest.offsetByCodePoints(0, maxLength - 1)) + "…" : rest);
     return lines;
   }
 
@@ -145,13 +146,13 @@ final class Svg {
             case '&' -> escaped.append("&amp;");
             case '<' -> escaped.append("&lt;");
             case '>' -> escaped.append("&gt;");
-            default -> escaped.appendCodePoint(isAllowed(character) ? character : '\uFFFD');
+            default -> escaped.appendCodePoint(isXmlCharacter(character) ? character : '\uFFFD');
           }
         });
     return escaped.toString();
   }
 
-  private static boolean isAllowed(int character) {
+  private static boolean isXmlCharacter(int character) {
     return character >= ' '
         && (character < Character.MIN_SURROGATE || character > Character.MAX_SURROGATE)
         && character != 0xFFFE

@@ -19,7 +19,7 @@ record Transaction(
 
   static final int NEVER = Integer.MAX_VALUE;
 
-  boolean isOver() {
+  boolean hasCompleted() {
     return completion != NEVER;
   }
 

@@ -1,6 +1,6 @@
 package dev.faultline.checkers.transactions;
 
-import dev.faultline.checkers.Counted;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.transactions.Dependencies.VersionOrder;
 import dev.faultline.checkers.transactions.graph.Cycle;
@@ -43,12 +43,12 @@ final class TransactionAnalysis {
   private final ForbiddenAnomalies forbidden;
 
   /** The per-key guarantee that this analysis assumes, or null if it assumes none. */
-  final @Nullable KeyConsistency promise;
+  final @Nullable KeyConsistency guarantee;
 
   /** The anomalies found without assuming any model's per-key guarantee. */
-  private final Set<Anomaly> certain;
+  private final Set<Anomaly> unconditional;
 
-  private final AnomalyCollector found;
+  private final AnomalyCollector collector;
 
   /**
    * The dependencies. Their version order is null if time ran out while inferring it, which also
@@ -65,7 +65,7 @@ final class TransactionAnalysis {
   private final Map<Anomaly, List<Cycle>> cycles = new EnumMap<>(Anomaly.class);
   final DependencyGraph graph;
   private int components;
-  private @Nullable OrderCheck orders;
+  private @Nullable OrderCheck orderCheck;
   private boolean isSearchSkipped;
 
   /** The first, short search for an order, if it found that there is none. */
@@ -78,7 +78,7 @@ final class TransactionAnalysis {
   private @Nullable Set<ConsistencyModel> ruledOutByAll;
 
   /** Whether the violations depend on a guess about the initial state. */
-  private boolean restsOnGuess;
+  private boolean dependsOnInitialState;
 
   /**
    * Analyzes the history using only the observations and the guarantees declared in {@code
@@ -88,53 +88,54 @@ final class TransactionAnalysis {
     this.transactions = transactions;
     this.options = options;
     this.deadline = deadline;
-    this.promise = null;
+    this.guarantee = null;
     this.forbidden = new ForbiddenAnomalies(options.models(), options.anomalies());
     if (forbidden.contains(Anomaly.G1)) {
       forbidden.add(Anomaly.PREDICATE_READ_MISS); // No committed version explains such a read.
     }
     transactions.versions.assumeNoAbortedReads(forbidden.contains(Anomaly.G1A));
-    this.found = new AnomalyCollector(transactions.versions, options.examples());
-    ReadAnomalies reads = new ReadAnomalies(transactions, found);
+    this.collector = new AnomalyCollector(transactions.versions, options.examples());
+    ReadAnomalies reads = new ReadAnomalies(transactions, collector);
     this.dependencies =
         new Dependencies(
             transactions,
-            inTime(() ->
+            nullOnTimeout(() ->
                 switch (transactions.workload) {
-                  case APPEND -> lists(reads);
-                  case WR -> registers(reads);
+                  case APPEND -> analyseLists(reads);
+                  case WR -> analyseRegisters(reads);
                 }));
     reads.findLostUpdates();
-    this.certain = EnumSet.noneOf(Anomaly.class);
-    this.graph = build();
-    search();
+    this.unconditional = EnumSet.noneOf(Anomaly.class);
+    this.graph = buildGraph();
+    searchCycles();
     if (Collections.disjoint(counts.keySet(), READ_SKEWS)) {
-      reads.findUnrepeatableReads();
+      reads.findNonRepeatableReads();
       countInstances();
     }
-    certain.addAll(counts.keySet());
+    unconditional.addAll(counts.keySet());
   }
 
   /**
-   * Repeats the analysis {@code before} with the version order implied by {@code promise}, a
+   * Repeats the analysis {@code before} with the version order implied by {@code guarantee}, a
    * per-key guarantee of {@code models}.
    */
   private TransactionAnalysis(
       TransactionAnalysis before,
       RegisterOrders registers,
-      KeyConsistency promise,
+      KeyConsistency guarantee,
       Set<ConsistencyModel> models) {
     this.transactions = before.transactions;
     this.options = before.options;
     this.deadline = before.deadline;
-    this.promise = promise;
+    this.guarantee = guarantee;
     this.forbidden = new ForbiddenAnomalies(models, Set.of());
-    this.found = before.found;
-    this.certain = before.certain;
+    this.collector = before.collector;
+    this.unconditional = before.unconditional;
     this.dependencies =
-        new Dependencies(transactions, inTime(() -> registers.assuming(promise.sources())));
-    this.graph = build();
-    search();
+        new Dependencies(
+            transactions, nullOnTimeout(() -> registers.assuming(guarantee.sources())));
+    this.graph = buildGraph();
+    searchCycles();
   }
 
   /**
@@ -154,13 +155,14 @@ final class TransactionAnalysis {
     TransactionAnalysis first = new TransactionAnalysis(transactions, options, deadline);
     if (isWellFormed
         && transactions.problems.count() > 0
-        && first.broken().isEmpty()
+        && first.violations().isEmpty()
         && first.forbids(Anomaly.G1)) {
       // The only problems that an analysis adds are repeated list elements.
       TransactionAnalysis matched =
           RepeatedElements.decide(
               transactions,
-              each -> deadline.isOver() ? first : complete(each, options, deadline, memoryBytes));
+              each ->
+                  deadline.isExpired() ? first : complete(each, options, deadline, memoryBytes));
       return matched == null ? first : matched;
     }
     if (first.findsOrderQuickly(memoryBytes)) {
@@ -170,9 +172,9 @@ final class TransactionAnalysis {
     if (analysis.hasInferredWriteCycles()) {
       first.searchOrders(memoryBytes);
       Refutation refutation = first.refutation();
-      if (refutation != null && !isCycleWithoutMiss(refutation.anomaly())) {
-        analysis.counts.keySet().removeIf(TransactionAnalysis::isCycleWithoutMiss);
-        return analysis.broken().isEmpty() ? first : analysis;
+      if (refutation != null && !isG0OrG1c(refutation.anomaly())) {
+        analysis.counts.keySet().removeIf(TransactionAnalysis::isG0OrG1c);
+        return analysis.violations().isEmpty() ? first : analysis;
       }
     }
     analysis.searchOrders(memoryBytes);
@@ -185,12 +187,12 @@ final class TransactionAnalysis {
    * anomaly.
    */
   private boolean hasInferredWriteCycles() {
-    return promise != null
-        && promise != KeyConsistency.WRITES_FOLLOW_READS
-        && counts.keySet().stream().anyMatch(TransactionAnalysis::isCycleWithoutMiss);
+    return guarantee != null
+        && guarantee != KeyConsistency.WRITES_FOLLOW_READS
+        && counts.keySet().stream().anyMatch(TransactionAnalysis::isG0OrG1c);
   }
 
-  private static boolean isCycleWithoutMiss(Anomaly anomaly) {
+  private static boolean isG0OrG1c(Anomaly anomaly) {
     return ModelLattice.implied(anomaly).contains(Anomaly.G1C_REALTIME);
   }
 
@@ -208,66 +210,70 @@ final class TransactionAnalysis {
     attempt.run(options);
     Refutation refutation = attempt.refutation();
     quickRefutation = refutation != null && refutation.isMinimal() ? attempt : null;
-    orders = attempt.refutation() == null && attempt.undecided() == null ? attempt : null;
-    return orders != null;
+    orderCheck = attempt.refutation() == null && attempt.undecidedReason() == null ? attempt : null;
+    return orderCheck != null;
   }
 
   private boolean isSearchable() {
-    return broken().isEmpty() && transactions.problems.count() == 0 && !deadline.struck();
+    return violations().isEmpty() && transactions.problems.count() == 0 && !deadline.workTimedOut();
   }
 
   private static TransactionAnalysis withKeyGuarantees(TransactionAnalysis first) {
-    if (!first.broken().isEmpty()
+    if (!first.violations().isEmpty()
         || !(first.dependencies.order() instanceof RegisterOrders registers)
         || registers.hasAllRevisions()) {
       return first;
     }
-    Map<KeyConsistency, Set<ConsistencyModel>> promised = new EnumMap<>(KeyConsistency.class);
+    Map<KeyConsistency, Set<ConsistencyModel>> modelsByGuarantee =
+        new EnumMap<>(KeyConsistency.class);
     for (ConsistencyModel model : first.options.models()) {
       KeyConsistency.of(model)
-          .ifPresent(promise ->
-              promised
-                  .computeIfAbsent(promise, unused -> EnumSet.noneOf(ConsistencyModel.class))
+          .ifPresent(guarantee ->
+              modelsByGuarantee
+                  .computeIfAbsent(guarantee, unused -> EnumSet.noneOf(ConsistencyModel.class))
                   .add(model));
     }
-    return promised.entrySet().stream()
+    return modelsByGuarantee.entrySet().stream()
         .map(entry -> new TransactionAnalysis(first, registers, entry.getKey(), entry.getValue()))
-        .filter(analysis -> !analysis.broken().isEmpty())
+        .filter(analysis -> !analysis.violations().isEmpty())
         .findFirst()
         .orElse(first);
   }
 
-  private VersionOrder lists(ReadAnomalies reads) {
-    ListOrders orders = new ListOrders(transactions);
+  private VersionOrder analyseLists(ReadAnomalies reads) {
+    ListOrders listOrders = new ListOrders(transactions);
     transactions.problems.addRepeated(transactions);
-    reads.find(orders::isExcluded);
-    new ListAnomalies(transactions, orders, found).find();
+    reads.find(listOrders::isExcluded);
+    new ListAnomalies(transactions, listOrders, collector).find();
     if (options.linearizableKeys()) {
       // The lists already give the version order. This runs only to report contradictions with
       // real-time order.
       VersionOrder unused =
-          learnt(orders, EnumSet.of(VersionSource.LINEARIZABLE_KEYS), Revisions.none(transactions));
+          inferVersionOrder(
+              listOrders,
+              EnumSet.of(VersionSource.LINEARIZABLE_KEYS),
+              Revisions.none(transactions));
     }
-    return orders;
+    return listOrders;
   }
 
-  private VersionOrder registers(ReadAnomalies reads) {
+  private VersionOrder analyseRegisters(ReadAnomalies reads) {
     reads.find(unused -> false);
-    return learnt(null, options.vouchedFor(), Revisions.of(transactions, found));
+    return inferVersionOrder(null, options.assumedSources(), Revisions.of(transactions, collector));
   }
 
-  private VersionOrder learnt(
+  private VersionOrder inferVersionOrder(
       @Nullable ListOrders lists, Set<VersionSource> assumed, Revisions revisions) {
     return new RegisterOrders(
-        new VersionSteps(transactions, Access.byKey(transactions), lists, revisions, deadline),
+        new VersionEdges(transactions, Access.byKey(transactions), lists, revisions, deadline),
         assumed,
-        found);
+        collector);
   }
 
   /**
    * Returns the result of {@code work}, or null if it times out. The deadline records the timeout.
    */
-  private static <T> @Nullable T inTime(Supplier<T> work) {
+  private static <T> @Nullable T nullOnTimeout(Supplier<T> work) {
     try {
       return work.get();
     } catch (OutOfTimeException unused) {
@@ -276,33 +282,39 @@ final class TransactionAnalysis {
   }
 
   /** Builds the dependency graph, or returns an empty graph if time runs out. */
-  private DependencyGraph build() {
-    DependencyGraph whole = deadline.isOver() ? null : inTime(() -> wholeGraph(forbidden.orders()));
-    return whole == null ? new DependencyGraph.Builder(transactions.count()).build() : whole;
+  private DependencyGraph buildGraph() {
+    DependencyGraph fullGraph =
+        deadline.isExpired() ? null : nullOnTimeout(() -> buildFullGraph(forbidden.orderMask()));
+    return fullGraph == null
+        ? new DependencyGraph.Builder(transactions.count()).build()
+        : fullGraph;
   }
 
-  private DependencyGraph wholeGraph(int orders) {
+  private DependencyGraph buildFullGraph(int orderMask) {
     DependencyGraph.Builder builder = new DependencyGraph.Builder(transactions.count(), deadline);
     dependencies.addTo(builder);
-    dependencies.addOrdersTo(builder, orders);
+    dependencies.addOrdersTo(builder, orderMask);
     return builder.build();
   }
 
   private void countInstances() {
-    found.kinds().forEach(anomaly -> counts.merge(anomaly, found.count(anomaly), Math::max));
+    collector
+        .kinds()
+        .forEach(anomaly -> counts.merge(anomaly, collector.count(anomaly), Math::max));
   }
 
-  private void search() {
+  private void searchCycles() {
     countInstances();
-    CycleSearch search = new CycleSearch(graph, forbidden.orders(), deadline);
-    AbortedOrCommitted unknown = new AbortedOrCommitted(dependencies, forbidden.orders(), deadline);
-    List<int[]> all = deadline.isOver() ? null : inTime(() -> graph.components(deadline));
+    CycleSearch search = new CycleSearch(graph, forbidden.orderMask(), deadline);
+    WriteCycleClassifier classifier =
+        new WriteCycleClassifier(dependencies, forbidden.orderMask(), deadline);
+    List<int[]> all = deadline.isExpired() ? null : nullOnTimeout(() -> graph.components(deadline));
     for (int[] component : all == null ? List.<int[]>of() : all) {
-      if (deadline.isOver()) {
+      if (deadline.isExpired()) {
         return;
       }
       components++;
-      for (Cycle each : unknown.withoutDoubt(search.search(component), component)) {
+      for (Cycle each : classifier.reclassify(search.search(component), component)) {
         Cycle cycle = dependencies.classify(each);
         counts.merge(cycle.anomaly(), 1, Integer::sum);
         List<Cycle> examples = cycles.computeIfAbsent(cycle.anomaly(), unused -> new ArrayList<>());
@@ -322,25 +334,25 @@ final class TransactionAnalysis {
       return;
     }
     if (dependencies.order() instanceof ListOrders lists) {
-      ListAnomalies.findReorderedAppends(transactions, lists, found);
+      ListAnomalies.findReorderedAppends(transactions, lists, collector);
       countInstances();
     }
     if (options.models().contains(ConsistencyModel.REPEATABLE_READ)) {
       // Adya's levels presuppose that a transaction reads its own writes.
       forbidden.add(Anomaly.INTERNAL);
     }
-    if (broken().isEmpty()) {
-      orders = quickRefutation;
-      if (orders == null) {
-        orders = new OrderCheck(this, deadline, memoryBytes);
-        orders.run(options);
+    if (violations().isEmpty()) {
+      orderCheck = quickRefutation;
+      if (orderCheck == null) {
+        orderCheck = new OrderCheck(this, deadline, memoryBytes);
+        orderCheck.run(options);
       }
-      Refutation refutation = orders.refutation();
+      Refutation refutation = orderCheck.refutation();
       if (refutation != null) {
         counts.put(refutation.anomaly(), 1);
       }
     }
-    certain.addAll(counts.keySet());
+    unconditional.addAll(counts.keySet());
   }
 
   /** Records that the user chose the fast pass alone, which cannot show a history to be valid. */
@@ -349,23 +361,24 @@ final class TransactionAnalysis {
   }
 
   @Nullable Refutation refutation() {
-    return orders == null ? null : orders.refutation();
+    return orderCheck == null ? null : orderCheck.refutation();
   }
 
   OrderCheck.@Nullable Witness witness() {
-    return orders == null ? null : orders.witness();
+    return orderCheck == null ? null : orderCheck.witness();
   }
 
   boolean forbids(Anomaly anomaly) {
     return forbidden.contains(anomaly);
   }
 
-  boolean hasOpenReads() {
-    return IntStream.range(0, transactions.operations()).anyMatch(transactions::isOpen);
+  boolean hasAmbiguousReads() {
+    return IntStream.range(0, transactions.operationCount())
+        .anyMatch(transactions::isAmbiguousRead);
   }
 
   /** Records that every other matching of repeated list elements has a violation too. */
-  void standsForAllMatchings(Set<ConsistencyModel> ruledOut) {
+  void markAllMatchingsInvalid(Set<ConsistencyModel> ruledOut) {
     ruledOutByAll = ruledOut;
   }
 
@@ -374,41 +387,41 @@ final class TransactionAnalysis {
   }
 
   /** Records that another initial state may explain the violations, which makes them warnings. */
-  void restsOnGuess() {
-    restsOnGuess = true;
+  void markDependsOnInitialState() {
+    dependsOnInitialState = true;
   }
 
   Verdict verdict() {
-    if (restsOnGuess) {
+    if (dependsOnInitialState) {
       return Verdict.unknown(
           "the verdict depends on what the database held when the history began; declare that with --initial-state: empty, any, or a JSON object of keys and values");
     }
-    if (!broken().isEmpty()) {
+    if (!violations().isEmpty()) {
       return Verdict.invalid();
     }
     HistoryProblems problems = transactions.problems;
     if (problems.count() > 0) {
       return Verdict.unknown(
           "the history has "
-              + Counted.of(problems.count(), "problem")
+              + Plurals.of(problems.count(), "problem")
               + "; the first: "
               + problems.lines().getFirst());
     }
-    String undecided = orders == null ? null : orders.undecided();
+    String undecided = orderCheck == null ? null : orderCheck.undecidedReason();
     if (undecided != null) {
       return Verdict.unknown(undecided);
     }
-    if (orders == null && deadline.struck()) {
+    if (orderCheck == null && deadline.workTimedOut()) {
       return Verdict.unknown(
           "the check timed out while searching for cycles; give the check more time");
     }
-    if (graph.isEmpty() && !hasOpenReads()) {
+    if (graph.isEmpty() && !hasAmbiguousReads()) {
       return Verdict.unknown("no transaction depends on another, so nothing was tested");
     }
-    List<String> irrefutable = forbidden.irrefutable();
-    if (!irrefutable.isEmpty()) {
+    List<String> undetectable = forbidden.undetectable();
+    if (!undetectable.isEmpty()) {
       return Verdict.unknown(
-          "this checker cannot detect violations of " + String.join(", ", irrefutable));
+          "this checker cannot detect violations of " + String.join(", ", undetectable));
     }
     return isSearchSkipped
         ? Verdict.unknown(
@@ -416,16 +429,16 @@ final class TransactionAnalysis {
         : Verdict.valid();
   }
 
-  Set<Anomaly> broken() {
-    Set<Anomaly> broken = EnumSet.noneOf(Anomaly.class);
-    if (!restsOnGuess) {
-      counts.keySet().stream().filter(forbidden::contains).forEach(broken::add);
+  Set<Anomaly> violations() {
+    Set<Anomaly> violations = EnumSet.noneOf(Anomaly.class);
+    if (!dependsOnInitialState) {
+      counts.keySet().stream().filter(forbidden::contains).forEach(violations::add);
     }
-    return broken;
+    return violations;
   }
 
-  List<AnomalyCollector.Found> instances() {
-    return found.instances();
+  List<AnomalyCollector.Instance> instances() {
+    return collector.instances();
   }
 
   List<Cycle> cycles(Anomaly anomaly) {
@@ -436,19 +449,19 @@ final class TransactionAnalysis {
    * Returns the models that the anomalies rule out. Models that do not imply the assumed guarantee
    * are ruled out only by anomalies found without it.
    */
-  ModelLattice.Impossible impossible() {
-    if (restsOnGuess) {
-      return ModelLattice.impossible(Set.of());
+  ModelLattice.RuledOut ruledOutModels() {
+    if (dependsOnInitialState) {
+      return ModelLattice.ruledOutBy(Set.of());
     }
     if (ruledOutByAll != null) {
-      return ModelLattice.weakestFirst(ruledOutByAll);
+      return ModelLattice.partitionWeakest(ruledOutByAll);
     }
-    if (promise != null) {
-      return ModelLattice.impossible(certain, counts.keySet(), promise.weakest());
+    if (guarantee != null) {
+      return ModelLattice.ruledOutBy(unconditional, counts.keySet(), guarantee.weakestModel());
     }
     return transactions.versions.hasResolvedRetries()
-        ? ModelLattice.impossible(Set.of(), certain, ConsistencyModel.READ_COMMITTED)
-        : ModelLattice.impossible(certain);
+        ? ModelLattice.ruledOutBy(Set.of(), unconditional, ConsistencyModel.READ_COMMITTED)
+        : ModelLattice.ruledOutBy(unconditional);
   }
 
   int components() {

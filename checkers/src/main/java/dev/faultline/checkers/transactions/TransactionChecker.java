@@ -43,7 +43,7 @@ public final class TransactionChecker implements Checker {
 
   private final Workload workload;
   private final TransactionOptions options;
-  private final boolean searches;
+  private final boolean searchesForOrder;
   private final boolean showsOrder;
   private final InitialState initial;
 
@@ -52,7 +52,7 @@ public final class TransactionChecker implements Checker {
     this(
         workload,
         options.normalized(),
-        /* searches= */ true,
+        /* searchesForOrder= */ true,
         /* showsOrder= */ false,
         InitialState.UNDECLARED);
   }
@@ -60,13 +60,13 @@ public final class TransactionChecker implements Checker {
   private TransactionChecker(
       Workload workload,
       TransactionOptions options,
-      boolean searches,
+      boolean searchesForOrder,
       boolean showsOrder,
       InitialState initial) {
     this.initial = initial;
     this.workload = workload;
     this.options = options;
-    this.searches = searches;
+    this.searchesForOrder = searchesForOrder;
     this.showsOrder = showsOrder;
   }
 
@@ -75,12 +75,14 @@ public final class TransactionChecker implements Checker {
    * is incomplete, so its verdict is INVALID or UNKNOWN.
    */
   public TransactionChecker fastPassOnly() {
-    return new TransactionChecker(workload, options, /* searches= */ false, showsOrder, initial);
+    return new TransactionChecker(
+        workload, options, /* searchesForOrder= */ false, showsOrder, initial);
   }
 
   /** Returns a checker that adds the order of a valid history to the details of its result. */
   public TransactionChecker withOrder() {
-    return new TransactionChecker(workload, options, searches, /* showsOrder= */ true, initial);
+    return new TransactionChecker(
+        workload, options, searchesForOrder, /* showsOrder= */ true, initial);
   }
 
   /**
@@ -89,7 +91,7 @@ public final class TransactionChecker implements Checker {
    * initial state is UNKNOWN.
    */
   public TransactionChecker withInitialState(InitialState state) {
-    return new TransactionChecker(workload, options, searches, showsOrder, state);
+    return new TransactionChecker(workload, options, searchesForOrder, showsOrder, state);
   }
 
   @Override
@@ -99,7 +101,7 @@ public final class TransactionChecker implements Checker {
 
   @Override
   public boolean needsRealTimeOrder() {
-    int orders = new ForbiddenAnomalies(options.models(), options.anomalies()).orders();
+    int orders = new ForbiddenAnomalies(options.models(), options.anomalies()).orderMask();
     return options.linearizableKeys() || (orders & Dependency.REALTIME) != 0;
   }
 
@@ -113,8 +115,8 @@ public final class TransactionChecker implements Checker {
     long startNanos = System.nanoTime();
     Transactions transactions = TransactionReader.read(recording.history(), workload, initial);
     TransactionAnalysis analysis = analyse(transactions, startNanos, budget);
-    if (mayRestOnGuess(transactions, analysis)) {
-      analysis = withoutGuess(analysis, recording.history(), startNanos, budget);
+    if (mayDependOnInitialState(transactions, analysis)) {
+      analysis = recheckWithAnyInitialState(analysis, recording.history(), startNanos, budget);
     }
     return report(analysis, startNanos);
   }
@@ -141,9 +143,9 @@ public final class TransactionChecker implements Checker {
       withEvidence = result -> Observations.require(history, result);
     }
     TransactionAnalysis analysis = analyse(transactions, startNanos, budget);
-    if (mayRestOnGuess(transactions, analysis)) {
+    if (mayDependOnInitialState(transactions, analysis)) {
       analysis =
-          withoutGuess(
+          recheckWithAnyInitialState(
               analysis,
               HistoryImport.read(file, Optional.of(HistoryFormat.NDJSON)),
               startNanos,
@@ -157,32 +159,36 @@ public final class TransactionChecker implements Checker {
     return withEvidence.apply(report(analysis, startNanos));
   }
 
-  private static boolean mayRestOnGuess(Transactions transactions, TransactionAnalysis analysis) {
-    return transactions.earlierData != HeldBefore.Evidence.NONE && !analysis.broken().isEmpty();
+  private static boolean mayDependOnInitialState(
+      Transactions transactions, TransactionAnalysis analysis) {
+    return transactions.preloadEvidence != InitialStateResolver.Evidence.NONE
+        && !analysis.violations().isEmpty();
   }
 
   /**
    * Upholds the violations of {@code guessed} only if the history is invalid from every initial
    * state.
    */
-  private TransactionAnalysis withoutGuess(
+  private TransactionAnalysis recheckWithAnyInitialState(
       TransactionAnalysis guessed, History history, long startNanos, Budget budget) {
-    TransactionAnalysis general =
+    TransactionAnalysis unconstrained =
         analyse(
             TransactionReader.read(history, workload, InitialState.UNCONSTRAINED),
             startNanos,
             budget);
-    if (general.broken().isEmpty()) {
-      guessed.restsOnGuess();
+    if (unconstrained.violations().isEmpty()) {
+      guessed.markDependsOnInitialState();
       return guessed;
     }
     // A corrupt value is better reported as such than as a stale read of the initial state.
-    return guessed.transactions.earlierData == HeldBefore.Evidence.WEAK ? guessed : general;
+    return guessed.transactions.preloadEvidence == InitialStateResolver.Evidence.WEAK
+        ? guessed
+        : unconstrained;
   }
 
   private TransactionAnalysis analyse(Transactions transactions, long startNanos, Budget budget) {
     Deadline deadline = new Deadline(startNanos + budget.time().toNanos());
-    if (searches) {
+    if (searchesForOrder) {
       return TransactionAnalysis.complete(transactions, options, deadline, budget.memoryBytes());
     }
     TransactionAnalysis analysis = TransactionAnalysis.of(transactions, options, deadline);

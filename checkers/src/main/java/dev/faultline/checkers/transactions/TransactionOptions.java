@@ -66,7 +66,7 @@ public record TransactionOptions(
     for (Anomaly anomaly : anomalies) {
       if (anomaly.compareTo(Anomaly.OTV) >= 0) {
         all.addAll(
-            ModelLattice.impossible(Set.of(anomaly)).not().stream()
+            ModelLattice.ruledOutBy(Set.of(anomaly)).weakest().stream()
                 .filter(model -> Level.of(model).filter(Level::isWeak).isPresent())
                 .toList());
       }
@@ -75,7 +75,7 @@ public record TransactionOptions(
         all, anomalies, linearizableKeys, sequentialKeys, wfrKeys, examples);
   }
 
-  Set<VersionSource> vouchedFor() {
+  Set<VersionSource> assumedSources() {
     Set<VersionSource> sources = EnumSet.noneOf(VersionSource.class);
     if (wfrKeys) {
       sources.add(VersionSource.WFR_KEYS);

@@ -34,7 +34,7 @@ final class TransactionReader implements HistoryReader.EventVisitor {
   private final Transactions transactions;
   private final MicroOperations operations;
 
-  private final Map<Integer, Invocation> open = new HashMap<>();
+  private final Map<Integer, Invocation> pending = new HashMap<>();
 
   private InitialState initial;
 
@@ -67,9 +67,9 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     }
     reader.transactions.hasOnlySessionOrder = !history.hasRealTimeOrder();
     if (history.isCutOff()) {
-      reader.cutOff();
+      reader.onTruncated();
     }
-    return reader.end(history.hasRealTimeOrder());
+    return reader.finish(history.hasRealTimeOrder());
   }
 
   /**
@@ -83,7 +83,7 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     TransactionReader reader = new TransactionReader(workload, initial);
     reader.observations = observations;
     boolean plain = HistoryReader.visit(file, reader);
-    Transactions read = reader.end(true);
+    Transactions read = reader.finish(true);
     return plain && !read.problems.mayLackWrites() ? Optional.of(read) : Optional.empty();
   }
 
@@ -94,9 +94,9 @@ final class TransactionReader implements HistoryReader.EventVisitor {
       observations.event(index, event, key);
     }
     if (event.type() == EventType.INVOKE) {
-      open.put(event.process(), new Invocation(index, event));
+      pending.put(event.process(), new Invocation(index, event));
     } else if (!event.isNemesis()) {
-      Invocation invocation = open.remove(event.process());
+      Invocation invocation = pending.remove(event.process());
       if (invocation != null) {
         add(invocation, index, event);
       }
@@ -104,68 +104,68 @@ final class TransactionReader implements HistoryReader.EventVisitor {
   }
 
   @Override
-  public void cutOff() {
+  public void onTruncated() {
     transactions.cutOffAfter(events - 1);
   }
 
-  private Transactions end(boolean hasRealTimeOrder) {
-    open.values().stream()
+  private Transactions finish(boolean hasRealTimeOrder) {
+    pending.values().stream()
         .sorted(Comparator.comparingInt(Invocation::index))
         .forEach(invocation -> add(invocation, Transaction.NEVER, invocation.event()));
     // The formats without real-time order define the initial state to be empty.
-    HeldBefore held =
-        new HeldBefore(
+    InitialStateResolver resolver =
+        new InitialStateResolver(
             transactions,
             !hasRealTimeOrder && initial.equals(InitialState.UNDECLARED)
                 ? InitialState.EMPTY
                 : initial);
-    held.addDeclaredKeys(operations.scans);
+    resolver.addDeclaredKeys(operations.scans);
     deferred.forEach(Runnable::run);
     operations.scans.reportIncomparable();
     if (ignoresAllKeys) {
-      transactions.ignoredKeys.set(0, transactions.versions.keys());
+      transactions.ignoredKeys.set(0, transactions.versions.keyCount());
     }
     transactions.forgetIgnoredReads();
-    held.apply();
+    resolver.apply();
     return transactions;
   }
 
-  private void add(Invocation invocation, int completion, Event known) {
+  private void add(Invocation invocation, int completion, Event lastEvent) {
     int last = completion == Transaction.NEVER ? invocation.index() : completion;
-    if (known.f().equals("init")
-        && known.type() == EventType.OK
+    if (lastEvent.f().equals("init")
+        && lastEvent.type() == EventType.OK
         && transactions.count() == 0
         && deferred.isEmpty()
-        && open.isEmpty()
+        && pending.isEmpty()
         && invocation.event().value() instanceof Json.Obj rows) {
       initial = initial.with(rows); // Elle's predicate tests begin with this operation.
       return;
     }
-    Json asked = MicroOperations.padded(invocation.event().value());
-    if (!known.f().equals(TXN) && operations.problem(asked) != null) {
-      leaveOut(
-          asked,
-          known,
+    Json invoked = MicroOperations.padded(invocation.event().value());
+    if (!lastEvent.f().equals(TXN) && operations.validate(invoked) != null) {
+      skipUnparsable(
+          invoked,
+          lastEvent,
           last,
-          HistoryProblems.WHOLE,
+          HistoryProblems.ENTIRE_TRANSACTION,
           "operation "
-              + known.f()
+              + lastEvent.f()
               + " is not a transaction; choose the matching --workload or --model");
       return;
     }
-    EventType outcome = known.type() == EventType.INVOKE ? EventType.INFO : known.type();
-    Json value = MicroOperations.withWholeDeletes(known.value());
+    EventType outcome = lastEvent.type() == EventType.INVOKE ? EventType.INFO : lastEvent.type();
+    Json value = MicroOperations.withPaddedDeletes(lastEvent.value());
     if (outcome != EventType.OK) {
-      value = value instanceof Json.Array ? MicroOperations.padded(value) : asked;
+      value = value instanceof Json.Array ? MicroOperations.padded(value) : invoked;
     }
-    MicroOperations.Mistake problem = operations.problem(value);
-    if (problem == null && !value.equals(asked)) {
-      problem = operations.difference(asked, value);
+    MicroOperations.ValidationError problem = operations.validate(value);
+    if (problem == null && !value.equals(invoked)) {
+      problem = operations.findMismatch(invoked, value);
     }
     if (problem != null) {
-      leaveOut(
-          asked,
-          known,
+      skipUnparsable(
+          invoked,
+          lastEvent,
           last,
           problem.operation(),
           problem.text() + " in transaction " + JsonWriter.toString(value));
@@ -173,18 +173,18 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     }
     Transaction transaction =
         new Transaction(
-            known.process(),
+            lastEvent.process(),
             invocation.index(),
             completion,
             outcome,
             invocation.event().timeNanos(),
-            known.timeNanos());
+            lastEvent.timeNanos());
     List<Json> steps = ((Json.Array) value).values();
     if (operations.hasSeenScan()) {
       operations.addKeys(steps, outcome);
-      deferred.add(() -> store(transaction, steps, known));
+      deferred.add(() -> store(transaction, steps, lastEvent));
     } else {
-      store(transaction, steps, known);
+      store(transaction, steps, lastEvent);
     }
   }
 
@@ -192,13 +192,14 @@ final class TransactionReader implements HistoryReader.EventVisitor {
    * Leaves out an operation that cannot be interpreted. This rules out VALID. Unless it failed, it
    * may explain any read of the keys that it names, so those reads cannot prove INVALID either.
    */
-  private void leaveOut(Json asked, Event known, int event, int operation, String problem) {
-    transactions.problems.unusable(event, operation, problem);
-    if (known.type() == EventType.FAIL) {
+  private void skipUnparsable(
+      Json invoked, Event lastEvent, int event, int operation, String problem) {
+    transactions.problems.addUnparsable(event, operation, problem);
+    if (lastEvent.type() == EventType.FAIL) {
       return;
     }
-    ignoresAllKeys |= !(asked instanceof Json.Array);
-    for (Json value : List.of(asked, known.value())) {
+    ignoresAllKeys |= !(invoked instanceof Json.Array);
+    for (Json value : List.of(invoked, lastEvent.value())) {
       for (Json step : Members.elements(value)) {
         List<Json> parts = Members.elements(step);
         if (MicroOperations.isReadOnly(parts)) {
@@ -213,16 +214,17 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     }
   }
 
-  private void store(Transaction transaction, List<Json> steps, Event known) {
+  private void store(Transaction transaction, List<Json> steps, Event lastEvent) {
     transactions.begin(transaction);
     operations.addAll(
         steps,
         transaction.outcome(),
-        known.meta() != null
-                && known.meta().members().get(MOD_REVISION) instanceof Json.Array reported
+        lastEvent.meta() != null
+                && lastEvent.meta().members().get(MOD_REVISION) instanceof Json.Array reported
             ? reported.values()
             : List.of(),
-        known.meta() != null && known.meta().members().get(REVISION) instanceof Json.Int header
+        lastEvent.meta() != null
+                && lastEvent.meta().members().get(REVISION) instanceof Json.Int header
             ? header.value()
             : Revisions.UNKNOWN);
   }

@@ -1,8 +1,8 @@
 package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.CheckResult;
-import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.transactions.graph.Cycle;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class TransactionReport {
 
   /** The name of the result detail that lists the forbidden anomalies found. */
-  static final String BROKEN = "anomalies";
+  static final String FORBIDDEN = "anomalies";
 
   /** The name of the result detail that lists the allowed anomalies found. */
   static final String ALLOWED = "allowedAnomalies";
@@ -42,7 +42,7 @@ final class TransactionReport {
   private static final int MAX_ORDER_LINES = 50;
 
   /** Anomalies whose first transaction is the one with the impossible read. */
-  private static final Set<Anomaly> WRONG_READS =
+  private static final Set<Anomaly> READ_ANOMALIES =
       EnumSet.of(
           Anomaly.INTERNAL,
           Anomaly.FUTURE_READ,
@@ -56,8 +56,8 @@ final class TransactionReport {
 
   private final TransactionAnalysis analysis;
   private final TransactionOptions options;
-  private final TransactionText labels;
-  private final Set<Anomaly> broken;
+  private final TransactionText formatter;
+  private final Set<Anomaly> violations;
   private final Map<Anomaly, List<Finding>> findings = new LinkedHashMap<>();
 
   private final Map<Finding, String> diagrams = new HashMap<>();
@@ -65,15 +65,15 @@ final class TransactionReport {
   TransactionReport(TransactionAnalysis analysis, TransactionOptions options) {
     this.analysis = analysis;
     this.options = options;
-    this.labels = new TransactionText(analysis.transactions);
-    this.broken = analysis.broken();
+    this.formatter = new TransactionText(analysis.transactions);
+    this.violations = analysis.violations();
     explainInstances();
     explainCycles();
     explainRefutation();
   }
 
   private void explainInstances() {
-    for (AnomalyCollector.Found each : analysis.instances()) {
+    for (AnomalyCollector.Instance each : analysis.instances()) {
       add(
           each.anomaly(),
           headline(each.anomaly(), each.commonName(), each.text()),
@@ -88,16 +88,16 @@ final class TransactionReport {
     List<Cycle> cycles = new ArrayList<>();
     analysis.counts.keySet().forEach(anomaly -> cycles.addAll(analysis.cycles(anomaly)));
     for (Cycle cycle : cycles) {
-      CycleExplainer story = new CycleExplainer(analysis.dependencies, cycle);
+      CycleExplainer explainer = new CycleExplainer(analysis.dependencies, cycle);
       addExplained(
           cycle.anomaly(),
-          story.members(),
+          explainer.members(),
           () ->
               new Evidence(
-                  headline(cycle.anomaly(), CommonName.of(story), story.sentence()),
-                  story.proof(),
-                  story.staleReader(),
-                  CycleDiagram.of(story)));
+                  headline(cycle.anomaly(), CommonName.of(explainer), explainer.sentence()),
+                  explainer.proof(),
+                  explainer.staleReader(),
+                  CycleDiagram.render(explainer)));
     }
   }
 
@@ -127,7 +127,7 @@ final class TransactionReport {
   private void addExplained(
       Anomaly anomaly, List<Integer> members, Supplier<Evidence> explanation) {
     Evidence evidence =
-        Explanations.attempt(
+        Explanations.explainOrFallback(
             explanation, failure -> new Evidence(anomaly.headline(failure), List.of(), null, null));
     Finding finding = add(anomaly, evidence.claim, null, members, evidence.proof, evidence.culprit);
     if (evidence.diagram != null) {
@@ -144,23 +144,26 @@ final class TransactionReport {
       @Nullable Integer culprit) {
     List<String> lines =
         new ArrayList<>(
-            Explanations.<List<String>>attempt(() -> labels.introduce(members), List::of));
+            Explanations.<List<String>>explainOrFallback(
+                () -> formatter.legend(members), List::of));
     lines.addAll(proof);
-    lines.addAll(promise());
+    lines.addAll(guaranteeNote());
     if (analysis.isOneOfSeveralMatchings()) {
       lines.add(
           "some elements were appended more than once; every other way to match them with their appends has a violation too");
     }
     Finding finding =
         new Finding(
-                broken.contains(anomaly) ? Finding.Severity.VIOLATION : Finding.Severity.WARNING,
+                violations.contains(anomaly)
+                    ? Finding.Severity.VIOLATION
+                    : Finding.Severity.WARNING,
                 anomaly,
                 claim,
                 key,
-                labels.events(members),
+                formatter.events(members),
                 lines)
             .withImpossibleEvent(
-                culprit == null ? null : labels.events(List.of(culprit)).getLast());
+                culprit == null ? null : formatter.events(List.of(culprit)).getLast());
     findings.computeIfAbsent(anomaly, unused -> new ArrayList<>()).add(finding);
     return finding;
   }
@@ -172,11 +175,11 @@ final class TransactionReport {
   }
 
   /** Returns the transaction with the impossible result, or null if no single one has it. */
-  private static @Nullable Integer culprit(AnomalyCollector.Found found) {
+  private static @Nullable Integer culprit(AnomalyCollector.Instance found) {
     if (found.anomaly() == Anomaly.LOST_UPDATE || found.anomaly() == Anomaly.DIRTY_UPDATE) {
       return found.transactions().getLast();
     }
-    boolean isRead = found.commonName() != null || WRONG_READS.contains(found.anomaly());
+    boolean isRead = found.commonName() != null || READ_ANOMALIES.contains(found.anomaly());
     return isRead ? found.transactions().getFirst() : null;
   }
 
@@ -184,13 +187,13 @@ final class TransactionReport {
    * Returns a line that explains the version order if it was inferred from a model's per-key
    * guarantee, or an empty list otherwise.
    */
-  private List<String> promise() {
-    KeyConsistency promise = analysis.promise;
-    return promise == null
+  private List<String> guaranteeNote() {
+    KeyConsistency guarantee = analysis.guarantee;
+    return guarantee == null
         ? List.of()
         : List.of(
             "the version order follows from %s and stronger models, under which each register is %s"
-                .formatted(promise.weakest().word(), promise.word()));
+                .formatted(guarantee.weakestModel().word(), guarantee.label()));
   }
 
   CheckResult result(String checker, long startNanos) {
@@ -203,13 +206,13 @@ final class TransactionReport {
         checker,
         verdict,
         summary(verdict),
-        ordered(),
+        sortedFindings(),
         details(verdict, showsOrder),
         System.nanoTime() - startNanos,
         analysis.transactions.sizeBytes());
   }
 
-  private List<Finding> ordered() {
+  private List<Finding> sortedFindings() {
     return findings.values().stream()
         .flatMap(List::stream)
         .sorted(
@@ -224,38 +227,38 @@ final class TransactionReport {
       case Verdict.Invalid() ->
           "%s. Found %s%s"
               .formatted(
-                  ordered().getFirst().claim(),
-                  broken.stream()
+                  sortedFindings().getFirst().claim(),
+                  violations.stream()
                       .map(each -> each.word() + " × " + analysis.counts.get(each))
                       .collect(Collectors.joining(", ")),
-                  ruledOut());
+                  ruledOutNote());
       case Verdict.Unknown(String reason) -> reason;
       case Verdict.Valid() ->
           String.format(
               Locale.ROOT,
               "%s: %s, %s%s%s",
-              promised(),
-              Counted.of(analysis.transactions.count(), "transaction"),
-              Counted.of(analysis.graph.edges(), "dependency", "dependencies"),
-              heldBefore(),
-              ignoredSessions());
+              describeCheckedModels(),
+              Plurals.of(analysis.transactions.count(), "transaction"),
+              Plurals.of(analysis.graph.edges(), "dependency", "dependencies"),
+              preloadedKeysNote(),
+              ignoredSessionsNote());
     };
   }
 
-  private String ruledOut() {
-    List<ConsistencyModel> models = analysis.impossible().not();
-    return models.isEmpty() ? "" : ", which rules out " + words(models);
+  private String ruledOutNote() {
+    List<ConsistencyModel> models = analysis.ruledOutModels().weakest();
+    return models.isEmpty() ? "" : ", which rules out " + joinNames(models);
   }
 
-  private String heldBefore() {
-    long keys = analysis.transactions.versions.heldBefore();
+  private String preloadedKeysNote() {
+    long keys = analysis.transactions.versions.preloadedKeyCount();
     return keys == 0
         ? ""
-        : "; " + Counted.of(keys, "key") + " already had a value when the history began";
+        : "; " + Plurals.of(keys, "key") + " already had a value when the history began";
   }
 
   /** Warns users of Plume, PolySI and AWDIT, whose models of the same names include sessions. */
-  private String ignoredSessions() {
+  private String ignoredSessionsNote() {
     boolean checksSessions =
         options.models().stream()
             .anyMatch(model ->
@@ -277,41 +280,42 @@ final class TransactionReport {
     Schedule schedule = witness.schedule();
     details.put(
         "orders",
-        new Json.Obj(Map.of("", each(schedule, place -> Json.of(invocation(schedule, place))))));
+        new Json.Obj(
+            Map.of("", mapSchedule(schedule, index -> Json.of(invocation(schedule, index))))));
     if (witness.level().reads() == Level.Reads.SNAPSHOT) {
-      details.put("snapshots", each(schedule, place -> Json.of(schedule.snapshot(place))));
+      details.put("snapshots", mapSchedule(schedule, index -> Json.of(schedule.snapshot(index))));
     }
     if (schedule.size() <= MAX_ORDER_LINES) {
       details.put(
           TransactionChecker.ORDER_LINES,
-          each(schedule, place -> Json.of(orderLine(schedule, place))));
+          mapSchedule(schedule, index -> Json.of(orderLine(schedule, index))));
     }
   }
 
-  private static Json each(Schedule schedule, IntFunction<Json> value) {
+  private static Json mapSchedule(Schedule schedule, IntFunction<Json> value) {
     return new Json.Array(IntStream.range(0, schedule.size()).mapToObj(value).toList());
   }
 
-  private int invocation(Schedule schedule, int place) {
-    return analysis.transactions.get(schedule.transaction(place)).invocation();
+  private int invocation(Schedule schedule, int index) {
+    return analysis.transactions.get(schedule.transaction(index)).invocation();
   }
 
-  private String orderLine(Schedule schedule, int place) {
-    int snapshot = schedule.snapshot(place);
-    String line = labels.describe(schedule.transaction(place));
-    if (snapshot == place) {
+  private String orderLine(Schedule schedule, int index) {
+    int snapshot = schedule.snapshot(index);
+    String line = formatter.describe(schedule.transaction(index));
+    if (snapshot == index) {
       return line;
     }
     return line + ", snapshot before #" + invocation(schedule, snapshot) + " commits";
   }
 
-  private String promised() {
+  private String describeCheckedModels() {
     return options.models().isEmpty()
         ? "none of " + options.anomalies().stream().map(Anomaly::word).sorted().toList()
-        : words(options.models().stream().sorted().toList());
+        : joinNames(options.models().stream().sorted().toList());
   }
 
-  private static String words(List<ConsistencyModel> models) {
+  private static String joinNames(List<ConsistencyModel> models) {
     return models.stream().map(ConsistencyModel::word).collect(Collectors.joining(", "));
   }
 
@@ -322,14 +326,14 @@ final class TransactionReport {
     details.put("transactions", Json.of(analysis.transactions.count()));
     details.put("dependencies", Json.of(analysis.graph.edges()));
     details.put("components", Json.of(analysis.components()));
-    details.put(BROKEN, anomalies(true));
+    details.put(FORBIDDEN, anomalies(true));
     details.put(ALLOWED, anomalies(false));
-    ModelLattice.Impossible impossible =
+    ModelLattice.RuledOut excluded =
         verdict instanceof Verdict.Valid
-            ? new ModelLattice.Impossible(List.of(), List.of())
-            : analysis.impossible();
-    details.put("not", names(impossible.not()));
-    details.put("alsoNot", names(impossible.alsoNot()));
+            ? new ModelLattice.RuledOut(List.of(), List.of())
+            : analysis.ruledOutModels();
+    details.put("not", names(excluded.weakest()));
+    details.put("alsoNot", names(excluded.stronger()));
     details.put("problems", texts(analysis.transactions.problems.lines()));
     Integer cutOffAfter = analysis.transactions.cutOffAfter();
     if (cutOffAfter != null) {
@@ -344,7 +348,7 @@ final class TransactionReport {
   private Json anomalies(boolean forbidden) {
     Map<String, Json> members = new LinkedHashMap<>();
     analysis.counts.forEach((anomaly, count) -> {
-      if (broken.contains(anomaly) == forbidden) {
+      if (violations.contains(anomaly) == forbidden) {
         Map<String, Json> each = new LinkedHashMap<>();
         each.put("count", Json.of(count));
         each.put(
@@ -375,7 +379,7 @@ final class TransactionReport {
     return texts(models.stream().map(ConsistencyModel::word).toList());
   }
 
-  private static Json texts(List<String> words) {
-    return new Json.Array(words.stream().<Json>map(Json::of).toList());
+  private static Json texts(List<String> strings) {
+    return new Json.Array(strings.stream().<Json>map(Json::of).toList());
   }
 }

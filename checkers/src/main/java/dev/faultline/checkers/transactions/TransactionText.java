@@ -12,33 +12,33 @@ import java.util.stream.Stream;
  */
 record TransactionText(Transactions transactions) {
 
-  private static final int SHOWN_ELEMENTS = 24;
+  private static final int MAX_ELEMENTS = 24;
 
-  List<String> introduce(List<Integer> members) {
+  List<String> legend(List<Integer> members) {
     return IntStream.range(0, members.size())
         .mapToObj(i -> "T" + (i + 1) + " = " + describe(members.get(i)))
         .toList();
   }
 
   String describe(int t) {
-    return circumstances(t) + ": " + transaction(transactions, t) + " " + fate(t);
+    return clientAndTimes(t) + ": " + transaction(transactions, t) + " " + outcomeLabel(t);
   }
 
-  String circumstances(int member) {
+  String clientAndTimes(int member) {
     Transaction t = transactions.get(member);
     return "client %s, #%s, %s%s"
         .formatted(
             t.process(),
             t.invocation(),
-            Times.moment(t.invocationNanos()),
-            t.isOver() ? " – " + Times.moment(t.completionNanos()) : "");
+            Times.instant(t.invocationNanos()),
+            t.hasCompleted() ? " – " + Times.instant(t.completionNanos()) : "");
   }
 
-  private String fate(int member) {
+  private String outcomeLabel(int member) {
     Transaction t = transactions.get(member);
     return switch (t.outcome()) {
       case OK -> "ok";
-      case INFO, INVOKE -> t.isOver() ? "unknown" : "never completed";
+      case INFO, INVOKE -> t.hasCompleted() ? "unknown" : "never completed";
       case FAIL -> "failed";
     };
   }
@@ -58,7 +58,10 @@ record TransactionText(Transactions transactions) {
    * 2]]}.
    */
   static String transaction(Transactions transactions, int transaction) {
-    return operations(transactions, transactions.first(transaction), transactions.end(transaction));
+    return operations(
+        transactions,
+        transactions.firstOperation(transaction),
+        transactions.endOperation(transaction));
   }
 
   /** Formats the micro-operations from {@code first} (inclusive) to {@code end} (exclusive). */
@@ -70,16 +73,16 @@ record TransactionText(Transactions transactions) {
   }
 
   static String operation(Transactions transactions, int op) {
-    return operation(transactions, op, SHOWN_ELEMENTS);
+    return operation(transactions, op, MAX_ELEMENTS);
   }
 
   /**
-   * Formats a micro-operation, showing at most {@code elements} elements of a list that it read.
+   * Formats a micro-operation, showing at most {@code maxElements} elements of a list that it read.
    */
-  static String operation(Transactions transactions, int op, int elements) {
+  static String operation(Transactions transactions, int op, int maxElements) {
     Selection selection = transactions.selection(op);
     if (selection != null) {
-      return "[scan " + selection.text() + " " + rows(transactions, op, elements) + "]";
+      return "[scan " + selection.text() + " " + rows(transactions, op, maxElements) + "]";
     }
     String key = transactions.versions.keyName(transactions.key(op));
     if (transactions.isDelete(op)) {
@@ -88,7 +91,7 @@ record TransactionText(Transactions transactions) {
     String value =
         transactions.isWrite(op)
             ? transactions.versions.text(transactions.value(op))
-            : transactions.isRead(op) ? seen(transactions, op, elements) : "?";
+            : transactions.isRead(op) ? readResult(transactions, op, maxElements) : "?";
     String f = transactions.isWrite(op) ? transactions.workload.write() : "r";
     return "[" + f + " " + key + " " + value + "]";
   }
@@ -97,25 +100,25 @@ record TransactionText(Transactions transactions) {
    * Formats the result of {@code read}. For a long list, shows only the end, which has the newest
    * elements.
    */
-  static String seen(Transactions transactions, int read) {
-    return seen(transactions, read, SHOWN_ELEMENTS);
+  static String readResult(Transactions transactions, int read) {
+    return readResult(transactions, read, MAX_ELEMENTS);
   }
 
-  private static String seen(Transactions transactions, int read, int elements) {
+  private static String readResult(Transactions transactions, int read, int maxElements) {
     if (transactions.workload == Workload.WR) {
       return transactions.versions.text(transactions.value(read));
     }
     int length = transactions.length(read);
-    int from = length > elements ? length - elements : 0;
+    int from = length > maxElements ? length - maxElements : 0;
     StringBuilder out = new StringBuilder(from > 0 ? "[… " : "[");
     for (int i = from; i < length; i++) {
-      int element = transactions.seen(read, i);
+      int element = transactions.versionRead(read, i);
       out.append(i == from ? "" : " ").append(transactions.versions.text(element));
     }
     return out.append(']').toString();
   }
 
-  private static String rows(Transactions transactions, int scan, int most) {
+  private static String rows(Transactions transactions, int scan, int maxRows) {
     if (!transactions.get(transactions.transactionOf(scan)).isOk()) {
       return "?";
     }
@@ -124,16 +127,18 @@ record TransactionText(Transactions transactions) {
             .filter(transactions::isRead)
             .toArray();
     return IntStream.of(rows)
-        .limit(most)
+        .limit(maxRows)
         .mapToObj(row ->
-            transactions.versions.keyName(transactions.key(row)) + "=" + seen(transactions, row))
-        .collect(Collectors.joining(" ", "{", rows.length > most ? " …}" : "}"));
+            transactions.versions.keyName(transactions.key(row))
+                + "="
+                + readResult(transactions, row))
+        .collect(Collectors.joining(" ", "{", rows.length > maxRows ? " …}" : "}"));
   }
 
   /**
    * Returns a clause that says what the transaction called {@code reader} found in {@code read}.
    */
-  static String observation(Transactions transactions, int read, String reader) {
+  static String describeRead(Transactions transactions, int read, String reader) {
     VersionTable versions = transactions.versions;
     String key = versions.keyName(transactions.key(read));
     Selection selection = transactions.selection(read);
@@ -141,11 +146,11 @@ record TransactionText(Transactions transactions) {
       return reader
           + "'s scan of "
           + selection.text()
-          + (transactions.isOmitted(read)
+          + (transactions.isOmittedByScan(read)
               ? " did not return " + key
-              : " returned " + key + "=" + seen(transactions, read));
+              : " returned " + key + "=" + readResult(transactions, read));
     }
-    int seen = transactions.seen(read);
+    int seen = transactions.versionRead(read);
     return reader
         + " read "
         + (versions.isInitial(seen)
@@ -156,7 +161,7 @@ record TransactionText(Transactions transactions) {
   }
 
   /** Names a write, as in {@code append of 1 to x}. */
-  static String change(Transactions transactions, int write) {
+  static String describeWrite(Transactions transactions, int write) {
     String key = transactions.versions.keyName(transactions.key(write));
     if (transactions.isDelete(write)) {
       return "delete of " + key;

@@ -58,10 +58,10 @@ final class Transactions {
   final BitSet duplicateRows = new BitSet();
 
   /** What the history suggests about its undeclared initial state. */
-  HeldBefore.Evidence earlierData = HeldBefore.Evidence.NONE;
+  InitialStateResolver.Evidence preloadEvidence = InitialStateResolver.Evidence.NONE;
 
   private final Map<Integer, Selection> selections = new HashMap<>();
-  private @Nullable OpenReads openReads;
+  private @Nullable AmbiguousReads ambiguousReads;
 
   private final List<Transaction> all = new ArrayList<>();
 
@@ -69,9 +69,9 @@ final class Transactions {
    * The index of each transaction's first micro-operation. {@code owners} maps each micro-operation
    * to its transaction.
    */
-  private final IntList firsts = new IntList();
+  private final IntList firstOperations = new IntList();
 
-  private final IntList owners = new IntList();
+  private final IntList transactionByOperation = new IntList();
   private final IntList keys = new IntList();
   private final IntList values = new IntList();
   private final IntList lengths = new IntList();
@@ -96,7 +96,7 @@ final class Transactions {
   /** Adds a transaction. The micro-operations added next belong to it. */
   void begin(Transaction transaction) {
     all.add(transaction);
-    firsts.add(keys.size());
+    firstOperations.add(keys.size());
   }
 
   /** Adds a write. A delete is a write of null. */
@@ -105,12 +105,12 @@ final class Transactions {
   }
 
   void addWrite(int key, int version) {
-    for (int before = firsts.get(count() - 1); before < keys.size(); before++) {
+    for (int before = firstOperations.get(count() - 1); before < keys.size(); before++) {
       if (isWrite(before) && key(before) == key) {
-        versions.overwrote(before, value(before));
+        versions.markIntermediate(before, value(before));
       }
     }
-    versions.wrote(keys.size(), version, all.getLast().isFailed());
+    versions.recordWrite(keys.size(), version, all.getLast().isFailed());
     add(key, version, WRITE);
   }
 
@@ -122,14 +122,14 @@ final class Transactions {
    * Adds a read by a committed transaction. The results of other transactions' reads are not
    * trusted.
    */
-  void addRead(int key, Json seen) {
+  void addRead(int key, Json result) {
     if (workload == Workload.APPEND) {
-      List<Json> elements = seen instanceof Json.Array(List<Json> those) ? those : List.of();
+      List<Json> elements = result instanceof Json.Array(List<Json> items) ? items : List.of();
       add(key, lists.add(key, elements), elements.size());
-    } else if (seen instanceof Json.Null) {
+    } else if (result instanceof Json.Null) {
       add(key, versions.initial(key), 0);
     } else {
-      add(key, versions.version(key, versions.values.encode(seen)), 1);
+      add(key, versions.version(key, versions.values.encode(result)), 1);
     }
   }
 
@@ -139,15 +139,15 @@ final class Transactions {
 
   /** Adds a scan. It accesses no key itself; {@link #addScanned} adds its reads. */
   void addScan(Selection selection) {
-    selections.put(operations(), selection);
+    selections.put(operationCount(), selection);
     addUnknownRead(versions.key(NO_KEY));
   }
 
   /** Adds a key that the latest scan covers, with the value returned, or null if it was omitted. */
   void addScanned(int key, @Nullable Json value) {
-    scans.reads().set(operations());
+    scans.reads().set(operationCount());
     if (value == null) {
-      scans.omitted().set(operations());
+      scans.omitted().set(operationCount());
       addUnknownRead(key);
     } else {
       addRead(key, value);
@@ -155,14 +155,14 @@ final class Transactions {
   }
 
   /** Changes the version that the read of a register observed. */
-  void setSeen(int read, int version) {
+  void setVersionRead(int read, int version) {
     values.set(read, version);
     lengths.set(read, versions.isInitial(version) ? 0 : 1);
   }
 
   /** Forgets the results of all reads of {@link #ignoredKeys}. */
   void forgetIgnoredReads() {
-    for (int op = 0; !ignoredKeys.isEmpty() && op < operations(); op++) {
+    for (int op = 0; !ignoredKeys.isEmpty() && op < operationCount(); op++) {
       if (!isWrite(op) && ignoredKeys.get(key(op))) {
         values.set(op, versions.initial(key(op)));
         lengths.set(op, UNKNOWN_READ);
@@ -172,14 +172,14 @@ final class Transactions {
   }
 
   private void add(int key, int value, int length) {
-    owners.add(count() - 1);
+    transactionByOperation.add(count() - 1);
     keys.add(key);
     values.add(value);
     lengths.add(length);
   }
 
   /** Records the revision reported for the most recently added micro-operation. */
-  void noteRevision(long revision) {
+  void recordRevision(long revision) {
     if (revisions.length < keys.size()) {
       revisions = Arrays.copyOf(revisions, Math.addExact(keys.size(), keys.size()));
     }
@@ -208,37 +208,37 @@ final class Transactions {
   }
 
   /** Returns the total number of micro-operations. */
-  int operations() {
+  int operationCount() {
     return keys.size();
   }
 
-  int first(int transaction) {
-    return firsts.get(transaction);
+  int firstOperation(int transaction) {
+    return firstOperations.get(transaction);
   }
 
-  int end(int transaction) {
-    return transaction + 1 < count() ? firsts.get(transaction + 1) : keys.size();
+  int endOperation(int transaction) {
+    return transaction + 1 < count() ? firstOperations.get(transaction + 1) : keys.size();
   }
 
   int transactionOf(int operation) {
-    return owners.get(operation);
+    return transactionByOperation.get(operation);
   }
 
   /** Returns the transaction that wrote {@code version}, which must have a writer. */
   int writer(int version) {
-    return owners.get(versions.write(version));
+    return transactionByOperation.get(versions.writeOf(version));
   }
 
   /**
    * Returns whether {@code operation} is its transaction's first access to its key, not counting
    * scans that omitted it.
    */
-  boolean isFirst(int operation) {
-    if (isOmitted(operation)) {
+  boolean isFirstAccess(int operation) {
+    if (isOmittedByScan(operation)) {
       return false;
     }
-    int before = first(transactionOf(operation));
-    while (key(before) != key(operation) || isOmitted(before)) {
+    int before = firstOperation(transactionOf(operation));
+    while (key(before) != key(operation) || isOmittedByScan(before)) {
       before++;
     }
     return before == operation;
@@ -246,7 +246,7 @@ final class Transactions {
 
   /** Visits the reads of committed transactions, the only reads whose results are known. */
   void forEachRead(IntConsumer visitor) {
-    IntStream.range(0, operations()).filter(this::isRead).forEach(visitor);
+    IntStream.range(0, operationCount()).filter(this::isRead).forEach(visitor);
   }
 
   boolean isWrite(int operation) {
@@ -263,13 +263,13 @@ final class Transactions {
   }
 
   /** Returns whether {@code operation} stands for a key that a scan covered and did not return. */
-  boolean isOmitted(int operation) {
+  boolean isOmittedByScan(int operation) {
     return scans.omitted().get(operation);
   }
 
   /** Returns whether {@code operation} is a read of a register that does not identify its write. */
-  boolean isOpen(int operation) {
-    return isOmitted(operation)
+  boolean isAmbiguousRead(int operation) {
+    return isOmittedByScan(operation)
         || (workload == Workload.WR && isRead(operation) && versions.isAmbiguous(value(operation)));
   }
 
@@ -278,7 +278,7 @@ final class Transactions {
     if (versions.isInitial(version) && unknownInitially.get(key(read))) {
       return true;
     }
-    return isOmitted(read)
+    return isOmittedByScan(read)
         ? !Objects.requireNonNull(selection(read))
             .matches(versions.values.decode(versions.code(version)))
         : versions.code(version) == versions.code(value(read));
@@ -290,11 +290,11 @@ final class Transactions {
   }
 
   /** Returns the possible sources of the open reads. The history must be complete. */
-  OpenReads openReads() {
-    if (openReads == null) {
-      openReads = new OpenReads(this);
+  AmbiguousReads ambiguousReads() {
+    if (ambiguousReads == null) {
+      ambiguousReads = new AmbiguousReads(this);
     }
-    return openReads;
+    return ambiguousReads;
   }
 
   int key(int operation) {
@@ -326,21 +326,21 @@ final class Transactions {
   }
 
   /** Returns whether {@code read} returned a prefix of its key's trunk. */
-  boolean isAlongTrunk(int read) {
+  boolean isTrunkPrefix(int read) {
     return workload == Workload.APPEND && value(read) == lists.trunk(key(read));
   }
 
   /**
-   * Returns the version at index {@code place} in the result of {@code read}. The index must be
+   * Returns the version at index {@code index} in the result of {@code read}. The index must be
    * less than its {@link #length}.
    */
-  int seen(int read, int place) {
-    return workload == Workload.APPEND ? lists.get(value(read)).get(place) : value(read);
+  int versionRead(int read, int index) {
+    return workload == Workload.APPEND ? lists.get(value(read)).get(index) : value(read);
   }
 
   /** Returns the latest version that {@code read} saw. */
-  int seen(int read) {
-    return length(read) == 0 ? versions.initial(key(read)) : seen(read, length(read) - 1);
+  int versionRead(int read) {
+    return length(read) == 0 ? versions.initial(key(read)) : versionRead(read, length(read) - 1);
   }
 
   @Nullable Integer cutOffAfter() {

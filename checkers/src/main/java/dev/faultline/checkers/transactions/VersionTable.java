@@ -38,12 +38,12 @@ final class VersionTable {
   private final List<Json> names = new ArrayList<>();
 
   /** The JSON text of each key that is not a string. */
-  private final Set<String> spelledWithoutQuotes = new HashSet<>();
+  private final Set<String> nonStringKeyNames = new HashSet<>();
 
   private final IntList initial = new IntList();
 
   /** The versions that existed before the history began. */
-  private final BitSet held = new BitSet();
+  private final BitSet preloaded = new BitSet();
 
   private final List<LongTable> byCode = new ArrayList<>();
   final ValuePool values = new ValuePool();
@@ -56,17 +56,17 @@ final class VersionTable {
   private final BitSet intermediate = new BitSet();
 
   /** For each version that was written more than once, the second write. */
-  private final NavigableMap<Integer, Integer> again = new TreeMap<>();
+  private final NavigableMap<Integer, Integer> duplicateWrites = new TreeMap<>();
 
   /** For each version that a failed transaction and another both wrote, a failed write. */
   private final NavigableMap<Integer, Integer> retried = new TreeMap<>();
 
   /** The written versions that a read cannot tell from the initial state of their key. */
-  private final BitSet likeInitial = new BitSet();
+  private final BitSet sameAsInitial = new BitSet();
 
   private boolean resolvesRetries = true;
 
-  int keys() {
+  int keyCount() {
     return names.size();
   }
 
@@ -79,7 +79,7 @@ final class VersionTable {
     keys.put(name, key);
     names.add(name);
     if (!(name instanceof Json.Text)) {
-      spelledWithoutQuotes.add(JsonWriter.toString(name));
+      nonStringKeyNames.add(JsonWriter.toString(name));
     }
     byCode.add(new LongTable());
     initial.add(add(key, ABSENT));
@@ -93,7 +93,7 @@ final class VersionTable {
   String keyName(int key) {
     return names.get(key) instanceof Json.Text(String text)
             && !text.startsWith("\"")
-            && !spelledWithoutQuotes.contains(text)
+            && !nonStringKeyNames.contains(text)
         ? text
         : JsonWriter.toString(names.get(key));
   }
@@ -103,7 +103,7 @@ final class VersionTable {
   }
 
   /** Returns {@code key} as it is written as the name of a member of a JSON object. */
-  static String spelling(Json key) {
+  static String memberName(Json key) {
     return key instanceof Json.Text(String text) ? text : JsonWriter.toString(key);
   }
 
@@ -111,8 +111,8 @@ final class VersionTable {
    * Returns the key that the name of a JSON member stands for, or null if two keys are spelled like
    * it.
    */
-  @Nullable Json keySpelled(String name) {
-    if (!spelledWithoutQuotes.contains(name)) {
+  @Nullable Json keyForMemberName(String name) {
+    if (!nonStringKeyNames.contains(name)) {
       return Json.of(name);
     }
     return keys.containsKey(Json.of(name)) ? null : JsonReader.parse(name);
@@ -130,31 +130,31 @@ final class VersionTable {
   /**
    * Records that the register {@code key} held the value with {@code code} when the history began.
    */
-  void beganWith(int key, long code) {
+  void setInitialValue(int key, long code) {
     codes[initial(key)] = code;
-    held.set(initial(key), code != ABSENT);
+    preloaded.set(initial(key), code != ABSENT);
   }
 
   /** Records that a read of {@code version} may also have observed the initial state. */
-  void resemblesInitial(int version) {
-    likeInitial.set(version);
+  void markSameAsInitial(int version) {
+    sameAsInitial.set(version);
   }
 
   /**
    * Records that {@code version}, which no transaction wrote, was in its list before the history
    * began.
    */
-  void beganIn(int version) {
-    held.set(version);
+  void markPreloaded(int version) {
+    preloaded.set(version);
   }
 
-  boolean wasHeldBefore(int version) {
-    return held.get(version);
+  boolean isPreloaded(int version) {
+    return preloaded.get(version);
   }
 
   /** Returns how many keys are known to have held something before the history began. */
-  long heldBefore() {
-    return held.stream().map(this::keyOf).distinct().count();
+  long preloadedKeyCount() {
+    return preloaded.stream().map(this::keyOf).distinct().count();
   }
 
   boolean isInitial(int version) {
@@ -184,7 +184,7 @@ final class VersionTable {
   }
 
   /** Records that {@code operation} wrote {@code version}. */
-  void wrote(int operation, int version, boolean hasFailed) {
+  void recordWrite(int operation, int version, boolean hasFailed) {
     if (isGarbage(version)) {
       writes.set(version, operation);
       failed.set(version, hasFailed);
@@ -196,7 +196,7 @@ final class VersionTable {
       failed.clear(version);
       intermediate.clear(version);
     } else {
-      again.putIfAbsent(version, operation);
+      duplicateWrites.putIfAbsent(version, operation);
     }
   }
 
@@ -213,20 +213,20 @@ final class VersionTable {
   }
 
   /** Records that the transaction of {@code operation}, a write, wrote the same key again. */
-  void overwrote(int operation, int version) {
+  void markIntermediate(int operation, int version) {
     if (writes.get(version) == operation) {
       intermediate.set(version);
     }
   }
 
   /** Returns the write of {@code version}: the first that did not fail, or else the first. */
-  int write(int version) {
+  int writeOf(int version) {
     return writes.get(version);
   }
 
-  /** Returns the ambiguous versions, each with a write other than {@link #write}. */
-  NavigableMap<Integer, Integer> writtenAgain() {
-    NavigableMap<Integer, Integer> all = new TreeMap<>(again);
+  /** Returns the ambiguous versions, each with a write other than {@link #writeOf}. */
+  NavigableMap<Integer, Integer> ambiguousWrites() {
+    NavigableMap<Integer, Integer> all = new TreeMap<>(duplicateWrites);
     if (!resolvesRetries) {
       retried.forEach(all::putIfAbsent);
     }
@@ -234,8 +234,8 @@ final class VersionTable {
   }
 
   boolean isAmbiguous(int version) {
-    return likeInitial.get(version)
-        || (!again.isEmpty() && again.containsKey(version))
+    return sameAsInitial.get(version)
+        || (!duplicateWrites.isEmpty() && duplicateWrites.containsKey(version))
         || (!resolvesRetries && !retried.isEmpty() && retried.containsKey(version));
   }
 

@@ -66,12 +66,12 @@
  *
  * <p>A delete is a write of null. {@code ScanExpander} turns a range or predicate read into a read
  * of each key that it covers. Several writes may explain a missing row or a repeated value. The
- * fast pass leaves such {@code OpenReads} to the search, unless only the initial state explains
- * them.
+ * fast pass leaves such {@code AmbiguousReads} to the search, unless only the initial state
+ * explains them.
  *
- * <p>The database may have contained data before the test. {@code HeldBefore} infers it unless it
- * is declared, and {@code TransactionChecker} then upholds INVALID only if no initial state avoids
- * it.
+ * <p>The database may have contained data before the test. {@code InitialStateResolver} infers it
+ * unless it is declared, and {@code TransactionChecker} then upholds INVALID only if no initial
+ * state avoids it.
  *
  * <p>A numeric key and a string key are distinct even if they are spelled alike, and are displayed
  * differently if both occur.

@@ -95,8 +95,8 @@ class AssertionReaderTest {
       String type, boolean maximize, String data, @Nullable String words) {
     assertThat(
             Assertion.parse("n1", guidance(type, maximize, data))
-                .flatMap(Assertion::nearness)
-                .map(Nearness::toString))
+                .flatMap(Assertion::guidanceValue)
+                .map(GuidanceValue::toString))
         .isEqualTo(Optional.ofNullable(words));
   }
 
@@ -115,9 +115,9 @@ class AssertionReaderTest {
         String line = guidance("numeric", true, "{'left':" + length + ",'right':10}");
         Files.writeString(file, line + "\n", StandardOpenOption.APPEND);
       }
-      reader.next(Map.of("n1", file)).stream()
+      reader.readNew(Map.of("n1", file)).stream()
           .map(Assertion::json)
-          .flatMap(json -> Assertion.of(json).orElseThrow().nearness().stream())
+          .flatMap(json -> Assertion.of(json).orElseThrow().guidanceValue().stream())
           .forEach(nearness -> told.add(nearness.toString()));
     }
     assertThat(told).containsExactly("7 of 10", "9 of 10");
@@ -128,7 +128,7 @@ class AssertionReaderTest {
     String line =
         "{\"antithesis_assert\":{\"assert_type\":\"reachable\",\"message\":\"m\",\"location\":"
             + "{\"class\":\"class\",\"function\":\"function\",\"file\":\"file\",\"begin_line\":0}}}";
-    assertThat(Assertion.parse("n1", line).orElseThrow().place()).isEmpty();
+    assertThat(Assertion.parse("n1", line).orElseThrow().location()).isEmpty();
   }
 
   @Test
@@ -272,11 +272,11 @@ class AssertionReaderTest {
   }
 
   private List<Assertion> next() throws IOException {
-    return reader.next(files());
+    return reader.readNew(files());
   }
 
   private List<Assertion> last() throws IOException {
-    return reader.last(files());
+    return reader.readRemaining(files());
   }
 
   private Map<String, Path> files() {

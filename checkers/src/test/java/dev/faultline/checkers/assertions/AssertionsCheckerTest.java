@@ -9,7 +9,7 @@ import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
 import dev.faultline.checkers.Verdict;
-import dev.faultline.checkers.assertions.AssertionsChecker.Broken;
+import dev.faultline.checkers.assertions.AssertionsChecker.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class AssertionsCheckerTest {
             .nemesis("assertion", told("n2", "always", "no debts", "broken"));
     CheckResult result = check(script, null);
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
-    Sentences.check(Broken.BROKEN_ASSERTION, result);
+    Sentences.check(Failure.BROKEN_ASSERTION, result);
     Finding finding = result.violations().getFirst();
     assertThat(finding.lines())
         .containsExactly(
@@ -52,7 +52,7 @@ class AssertionsCheckerTest {
         check(
             new Script().nemesis("assertion", told("n1", "unreachable", "two leaders", "broken")),
             null);
-    Sentences.check(Broken.REACHED_UNREACHABLE, result);
+    Sentences.check(Failure.REACHED_UNREACHABLE, result);
   }
 
   @Test

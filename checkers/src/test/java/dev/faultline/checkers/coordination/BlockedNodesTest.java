@@ -50,7 +50,7 @@ class BlockedNodesTest {
 
   private void giveUp(String node, int times, long millis) {
     for (int i = 0; i < times; i++) {
-      call(node, "take-over", millis, EventType.FAIL, Vocabulary.GAVE_UP);
+      call(node, "take-over", millis, EventType.FAIL, LockFunctions.GAVE_UP);
     }
   }
 
@@ -76,7 +76,7 @@ class BlockedNodesTest {
     call("n2", "acquire", 10, EventType.OK, "");
     call("n2", "release", 10, EventType.OK, "");
     for (int i = 0; i < 100; i++) {
-      call("n3", "acquire", 100, EventType.FAIL, Vocabulary.TAKEN);
+      call("n3", "acquire", 100, EventType.FAIL, LockFunctions.TAKEN);
     }
     assertThat(new LockChecker().check(history.build(), Budget.standard()).violations())
         .extracting(finding -> finding.about().nodes())

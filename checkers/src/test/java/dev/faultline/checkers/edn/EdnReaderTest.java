@@ -139,7 +139,7 @@ class EdnReaderTest {
             () -> {
               EdnReader reader = new EdnReader(new StringReader(edn));
               var unused = reader.next();
-              throw reader.mistakes().values().iterator().next();
+              throw reader.literalErrors().values().iterator().next();
             })
         .isInstanceOf(SyntaxException.class)
         .hasMessage("line " + message.replaceFirst(":", ", column "));
@@ -160,16 +160,16 @@ class EdnReaderTest {
         .isEqualTo(
             "{\"a\":\"10.0.0.1\",\"b\":[1,{\"c\":\"##Nan\"}],\"d\":\"#<Atom@1 <x>"
                 + " y>\",\"e\":\"\\\\q\",\"f\":7,\"g\":{\"1/0\":1}}");
-    assertThat(reader.mistakes()).containsOnlyKeys("a", "b", "d", "e", "g");
-    assertThat(reader.mistakes().get("a"))
+    assertThat(reader.literalErrors()).containsOnlyKeys("a", "b", "d", "e", "g");
+    assertThat(reader.literalErrors().get("a"))
         .hasMessage(
             "line 1, column 13: '10.0.0.1' is not a number; expected an integer or a decimal"
                 + " number");
     assertThat(reader.next()).isNotNull();
-    assertThat(reader.mistakes()).isEmpty();
+    assertThat(reader.literalErrors()).isEmpty();
     EdnReader discarding = new EdnReader(new StringReader("{:a #_1/0 2}"));
     assertThat(discarding.next()).isEqualTo(JsonReader.parse("{\"a\":2}"));
-    assertThat(discarding.mistakes()).isEmpty();
+    assertThat(discarding.literalErrors()).isEmpty();
   }
 
   @ParameterizedTest

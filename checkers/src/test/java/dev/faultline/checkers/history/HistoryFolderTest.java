@@ -75,14 +75,14 @@ class HistoryFolderTest {
     write("notes.txt", "nothing");
     assertThat(HistoryFolder.files(folder)).containsExactly(consumer, producer);
     try (InputStream text =
-        HistoryFolder.joined(HistoryFolder.files(folder), Optional.empty(), Map.of())) {
+        HistoryFolder.openMerged(HistoryFolder.files(folder), Optional.empty(), Map.of())) {
       assertThat(new String(text.readAllBytes(), UTF_8)).isEqualTo((started + "\n").repeat(2));
     }
   }
 
   private History joined(List<Path> files) throws IOException {
     Path whole = folder.resolve("whole");
-    try (InputStream text = HistoryFolder.joined(files, Optional.empty(), Map.of())) {
+    try (InputStream text = HistoryFolder.openMerged(files, Optional.empty(), Map.of())) {
       Files.write(whole, text.readAllBytes());
     }
     return HistoryReader.read(whole);

@@ -56,7 +56,7 @@ class HistoryInputTest {
       Path file = file(Arrays.copyOf(gzipped, length));
       try (HistoryInput in = HistoryInput.open(file)) {
         assertThat(whole).startsWith(new String(in.readAllBytes(), UTF_8));
-        assertThat(in.isCutOff()).isTrue();
+        assertThat(in.isTruncated()).isTrue();
       }
     }
     assertThat(read(Arrays.copyOf(gzipped, gzipped.length - 1))).isEqualTo(whole);

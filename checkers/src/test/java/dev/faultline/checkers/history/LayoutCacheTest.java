@@ -22,10 +22,10 @@ class LayoutCacheTest {
 
   @Test
   void returnsWhatTheResolverReturns() {
-    EventMembers names = new EventMembers(Map.of());
+    MemberResolver names = new MemberResolver(Map.of());
     Random random = new Random(77);
     for (int round = 0; round < 40; round++) {
-      LayoutCache cache = new LayoutCache(members -> names.understood(members, true));
+      LayoutCache cache = new LayoutCache(members -> names.resolve(members, true));
       List<String> chosen = random.ints(2, 0, NAMES.size()).mapToObj(NAMES::get).toList();
       for (int i = 0; i < 200; i++) {
         Map<String, Json> members = new LinkedHashMap<>();
@@ -33,17 +33,17 @@ class LayoutCacheTest {
             name -> members.put(name, JsonReader.parse(VALUES.get(random.nextInt(VALUES.size())))));
         assertThat(describe(cache.resolve(members)))
             .as(members::toString)
-            .isEqualTo(describe(names.understood(members, true)));
+            .isEqualTo(describe(names.resolve(members, true)));
       }
     }
   }
 
   private static List<Object> describe(EventFields fields) {
     return List.of(
-        Stream.of(Member.values())
+        Stream.of(EventMember.values())
             .filter(fields::has)
             .map(member -> List.of(member, fields.get(member)))
             .toList(),
-        fields.unread());
+        fields.unrecognized());
   }
 }

@@ -9,8 +9,8 @@ class TimeScaleTest {
 
   @Test
   void digitsWithALeadingZeroAreNotATime() {
-    assertThat(TimeScale.nanos(Json.of("01234"), false)).isEmpty();
-    assertThat(TimeScale.nanos(Json.of("1234"), false)).hasValue(1234);
-    assertThat(TimeScale.nanos(Json.of("0.5"), true)).hasValue(500_000_000);
+    assertThat(TimeScale.toNanos(Json.of("01234"), false)).isEmpty();
+    assertThat(TimeScale.toNanos(Json.of("1234"), false)).hasValue(1234);
+    assertThat(TimeScale.toNanos(Json.of("0.5"), true)).hasValue(500_000_000);
   }
 }

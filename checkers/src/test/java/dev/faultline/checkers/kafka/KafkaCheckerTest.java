@@ -173,7 +173,7 @@ class KafkaCheckerTest {
     Script taken = new Script().did(0, "send", "6", "[3,6]").did(0, "send", "7", "[4,7]");
     taken.invoke(2, "poll", "null").info(2).did(1, "poll", "null", "{\"k\":[[4,7]]}");
     assertThat(check(taken).verdict()).as("by the other poll").isEqualTo(Verdict.valid());
-    assertThat(KafkaChecker.with("earliest,latest")).isEmpty();
+    assertThat(KafkaChecker.withSettings("earliest,latest")).isEmpty();
   }
 
   @Test
@@ -182,7 +182,7 @@ class KafkaCheckerTest {
     assertThat(check(script).summary()).contains("1 is duplicated");
     assertThat(check(script).verdict()).isEqualTo(Verdict.valid());
     Sentences.check(LogAnomaly.DUPLICATE, check("idempotent", script));
-    assertThat(KafkaChecker.with("idempotant")).isEmpty();
+    assertThat(KafkaChecker.withSettings("idempotant")).isEmpty();
     Script older = polled("[[0,1],[1,1],[3,6],[4,7],[5,8]]");
     assertThat(check("idempotent", older).verdict()).isEqualTo(Verdict.valid());
   }
@@ -244,6 +244,8 @@ class KafkaCheckerTest {
   }
 
   private static CheckResult check(String settings, Script script) {
-    return KafkaChecker.with(settings).orElseThrow().check(script.history(), Budget.standard());
+    return KafkaChecker.withSettings(settings)
+        .orElseThrow()
+        .check(script.history(), Budget.standard());
   }
 }

@@ -76,7 +76,7 @@ class LargeHistoryTest {
     }
     script.nemesis("stop", "{\"id\":\"f1\",\"fault\":\"kill\"}").key("k7").did(70, "read", "1");
     Path file = write(script.history());
-    LargeHistory large = LargeHistory.survey(file, Set.of(), BUDGET);
+    LargeHistory large = LargeHistory.scan(file, Set.of(), BUDGET);
     Finding finding = large.check(CHECKER).findings().getFirst();
     History excerpt = large.evidence();
     assertThat(finding.events()).hasSize(6);
@@ -92,9 +92,9 @@ class LargeHistoryTest {
   void looksOnlyAtTheKeysAskedFor() throws IOException {
     Script script = new Script().key("a").did(0, "write", "1").did(0, "read", "2");
     Path file = write(script.key("b").did(0, "write", "1").history());
-    LargeHistory large = LargeHistory.survey(file, Set.of("b", "c"), BUDGET);
+    LargeHistory large = LargeHistory.scan(file, Set.of("b", "c"), BUDGET);
     assertThat(large.absentKeys()).containsExactly("c");
-    assertThat(large.someKeys()).containsExactlyInAnyOrder("a", "b");
+    assertThat(large.knownKeys()).containsExactlyInAnyOrder("a", "b");
     assertThat(large.operations()).isEqualTo(3);
     assertThat(large.events()).isEqualTo(2);
     CheckResult result = large.check(CHECKER.onlyKeys(Set.of("b", "c")));
@@ -106,7 +106,7 @@ class LargeHistoryTest {
   void theTimeOfTheFirstReadingCounts() throws IOException {
     Path file = write(manyKeys(3_000));
     LargeHistory large =
-        LargeHistory.survey(file, Set.of("nobody"), new Budget(Duration.ZERO, 64 << 10));
+        LargeHistory.scan(file, Set.of("nobody"), new Budget(Duration.ZERO, 64 << 10));
     assertThat(large.absentKeys()).isEmpty(); // Nobody knows.
     assertThat(large.check(CHECKER).verdict().toString())
         .contains("while counting events, at event 2,048 of about 12,");
@@ -116,7 +116,7 @@ class LargeHistoryTest {
   void saysWhatWasNotLookedAt() throws IOException {
     Path file = write(manyKeys(300));
     // Too short a file for a look at the clock while it is split.
-    LargeHistory large = LargeHistory.survey(file, Set.of(), new Budget(Duration.ZERO, 64 << 10));
+    LargeHistory large = LargeHistory.scan(file, Set.of(), new Budget(Duration.ZERO, 64 << 10));
     CheckResult result = large.check(CHECKER);
     assertThat(result.verdict().toString()).contains("with 1,200 events unchecked; give");
     assertThat(result.details().members())
@@ -134,7 +134,7 @@ class LargeHistoryTest {
       LongSupplier clock = () -> seen.getAndIncrement() < last ? 0 : 10_000_000_000L;
       Budget budget = new Budget(Duration.ofSeconds(5), 128 << 10);
       LargeHistory large =
-          LargeHistory.survey(file, Set.of(), budget.time(), sizes(budget, 1 << 10), clock);
+          LargeHistory.scan(file, Set.of(), budget.time(), sizes(budget, 1 << 10), clock);
       CheckResult result = large.check(CHECKER.withClock(clock));
       if (result.verdict() instanceof Verdict.Unknown(String reason)
           && reason.contains(" events unchecked")) {
@@ -179,7 +179,7 @@ class LargeHistoryTest {
     LongSupplier clock = () -> millis.addAndGet(3) * 1_000_000;
     Budget budget = new Budget(Duration.ofSeconds(4), 64 << 20);
     LargeHistory large =
-        LargeHistory.survey(file, Set.of(), budget.time(), sizes(budget, 1 << 20), clock);
+        LargeHistory.scan(file, Set.of(), budget.time(), sizes(budget, 1 << 20), clock);
     return large.check(CHECKER.withClock(clock));
   }
 
@@ -207,8 +207,7 @@ class LargeHistoryTest {
     List<String> told = new ArrayList<>();
     Path file = write(manyKeys(300));
     LargeHistory large =
-        LargeHistory.survey(
-            file, Set.of(), BUDGET.time(), sizes(BUDGET, 1 << 10), System::nanoTime);
+        LargeHistory.scan(file, Set.of(), BUDGET.time(), sizes(BUDGET, 1 << 10), System::nanoTime);
     CheckProgress progress =
         (done, keys) -> {
           synchronized (told) {
@@ -232,7 +231,7 @@ class LargeHistoryTest {
     }
     PartSizes small = PartSizes.within(BUDGET.memoryBytes(), 32 * 1_000, 80);
     LargeHistory large =
-        LargeHistory.survey(
+        LargeHistory.scan(
             write(script.history()), Set.of(), BUDGET.time(), small, System::nanoTime);
     CheckResult result = large.check(CHECKER);
     assertThat(result.summary())
@@ -246,7 +245,7 @@ class LargeHistoryTest {
 
     Path file = write(script.history());
     LargeHistory asked =
-        LargeHistory.survey(file, Set.of("giant"), BUDGET.time(), small, System::nanoTime);
+        LargeHistory.scan(file, Set.of("giant"), BUDGET.time(), small, System::nanoTime);
     assertThat(asked.check(CHECKER.onlyKeys(Set.of("giant"))).summary())
         .startsWith("giant: 1,200 events do not");
 
@@ -255,8 +254,7 @@ class LargeHistoryTest {
       alone.did(0, "write", Integer.toString(i));
     }
     LargeHistory second =
-        LargeHistory.survey(
-            write(alone.history()), Set.of(), BUDGET.time(), small, System::nanoTime);
+        LargeHistory.scan(write(alone.history()), Set.of(), BUDGET.time(), small, System::nanoTime);
     assertThat(second.check(CHECKER).summary())
         .startsWith("operations without a key: 1,002 events do not fit in memory; give the");
   }
@@ -282,7 +280,7 @@ class LargeHistoryTest {
               throw new OutOfMemoryError("as if");
             }
           };
-      LargeHistory large = LargeHistory.survey(write(script.history()), Set.of(), BUDGET);
+      LargeHistory large = LargeHistory.scan(write(script.history()), Set.of(), BUDGET);
       CheckResult result = large.check(CHECKER.withThreads(1).reportingTo(progress));
       assertThat(result.findings()).hasSize(1);
       assertThat(large.evidence().indexOf(1)).isNotNegative();
@@ -298,7 +296,7 @@ class LargeHistoryTest {
       script.key("k" + i % 20).did(1, "write", Integer.toString(i));
     }
     Budget budget = new Budget(Duration.ofSeconds(20), 20 << 10);
-    LargeHistory large = LargeHistory.survey(write(script.history()), Set.of(), budget);
+    LargeHistory large = LargeHistory.scan(write(script.history()), Set.of(), budget);
     CheckResult result = large.check(CHECKER);
     assertThat(result.verdict()).isInstanceOf(Verdict.Unknown.class);
     assertThat(result.summary())
@@ -365,10 +363,10 @@ class LargeHistoryTest {
   private static String parts(Path file, int memoryAnEvent) throws IOException {
     try {
       LargeHistory history =
-          LargeHistory.survey(
+          LargeHistory.scan(
               file, Set.of(), BUDGET.time(), sizes(BUDGET, memoryAnEvent), System::nanoTime);
       return describe(history.check(checker(Models.suggestedFor(history.recognition()))))
-          + (history.isCutOff() ? " cut off after " + history.size() : "");
+          + (history.isTruncated() ? " cut off after " + history.size() : "");
     } catch (HistoryFormatException e) {
       return "malformed " + e.getMessage();
     }

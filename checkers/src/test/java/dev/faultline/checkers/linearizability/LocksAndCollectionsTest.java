@@ -3,7 +3,7 @@ package dev.faultline.checkers.linearizability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -233,7 +233,7 @@ class LocksAndCollectionsTest {
     @Override
     public @Nullable String problem(Call call) {
       return call.f().equals("spend")
-          ? UnsuitableCallException.unknownFunction(name(), call)
+          ? UnsupportedCallException.unknownFunction(name(), call)
           : null;
     }
   }

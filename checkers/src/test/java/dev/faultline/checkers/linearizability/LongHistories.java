@@ -83,14 +83,14 @@ public final class LongHistories {
         operations.add(
             isLost
                 ? new Operation(
-                    chosen.invocation, Operation.NEVER, Operation.unanswered(chosen.call))
+                    chosen.invocation, Operation.NEVER, Operation.asIndeterminate(chosen.call))
                 : new Operation(chosen.invocation, event++, chosen.call));
       }
     }
     for (Pending left : pending) {
       if (!same.isReadOnly(left.call)) {
         operations.add(
-            new Operation(left.invocation, Operation.NEVER, Operation.unanswered(left.call)));
+            new Operation(left.invocation, Operation.NEVER, Operation.asIndeterminate(left.call)));
       }
     }
     operations.sort(Comparator.comparingInt(Operation::invocation));
@@ -156,15 +156,16 @@ public final class LongHistories {
   /** Returns how etcd answers to a transaction of one part. */
   private static Json txn(Call asked, EtcdKv.Store store) {
     EtcdKv.Store after =
-        Objects.requireNonNull(new EtcdKv().step(store, Operation.unanswered(asked)));
-    EtcdKv.Part part = EtcdKv.parts(asked).getFirst();
+        Objects.requireNonNull(new EtcdKv().step(store, Operation.asIndeterminate(asked)));
+    EtcdKv.Step part = EtcdKv.parts(asked).getFirst();
     EtcdKv.Entry entry = store.entries().get(part.key());
     Json seen =
-        entry == null || !part.word().equals("get")
+        entry == null || !part.function().equals("get")
             ? part.value()
             : Json.array(entry.value(), Json.of(entry.version()), Json.of(entry.modRevision()));
     return Json.array(
-        Json.of(after.revision()), Json.array(Json.array(Json.of(part.word()), part.key(), seen)));
+        Json.of(after.revision()),
+        Json.array(Json.array(Json.of(part.function()), part.key(), seen)));
   }
 
   private static Json end(List<?> row, boolean first) {

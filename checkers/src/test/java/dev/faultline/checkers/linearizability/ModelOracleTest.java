@@ -187,8 +187,8 @@ class ModelOracleTest {
   private static int blocked(SearchResult result) {
     return switch (result) {
       case SearchResult.Linearizable unused -> Operation.NEVER;
-      case SearchResult.Blocked(int blocked, long unused, long unused2) -> blocked;
-      case SearchResult.GaveUp gaveUp -> throw new AssertionError(gaveUp);
+      case SearchResult.NotLinearizable(int blocked, long unused, long unused2) -> blocked;
+      case SearchResult.BudgetExceeded gaveUp -> throw new AssertionError(gaveUp);
     };
   }
 

@@ -171,7 +171,7 @@ class NondeterministicModelTest {
   }
 
   private static int blamed(SearchResult result) {
-    return result instanceof SearchResult.Blocked(int completion, long unused, long unused2)
+    return result instanceof SearchResult.NotLinearizable(int completion, long unused, long unused2)
         ? completion
         : Operation.NEVER;
   }

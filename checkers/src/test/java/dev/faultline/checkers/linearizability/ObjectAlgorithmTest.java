@@ -85,7 +85,7 @@ class ObjectAlgorithmTest {
 
   private static ObjectAlgorithm.Conclusion ofThousands(Sequence model, int seed, double lies) {
     Random random = new Random(seed);
-    return Linearization.withoutSearch(
+    return Linearization.decideWithoutSearch(
         Operations.of(model, RowHistories.next(model, random, 2000, 6, lies, 0.01, 0.01)));
   }
 
@@ -105,7 +105,7 @@ class ObjectAlgorithmTest {
               random.nextInt(2) * 0.1,
               0);
       SearchResult searched = Search.run(Operations.of(model, operations), limits());
-      assertThat(searched).isNotInstanceOf(SearchResult.GaveUp.class);
+      assertThat(searched).isNotInstanceOf(SearchResult.BudgetExceeded.class);
       undecided += holds(model, operations, searched instanceof SearchResult.Linearizable) ? 0 : 1;
     }
     assertThat(undecided).isLessThan(HISTORIES / 200 / 20 + 1);
@@ -114,7 +114,7 @@ class ObjectAlgorithmTest {
   /** Tells whether the algorithm decided; if it did, it must have said {@code expected}. */
   private static boolean holds(Sequence model, List<Operation> operations, boolean expected) {
     Operations encoded = Operations.of(model, operations);
-    return switch (Linearization.withoutSearch(encoded)) {
+    return switch (Linearization.decideWithoutSearch(encoded)) {
       case ObjectAlgorithm.Ordered unused -> {
         assertThat(expected).as(operations::toString).isTrue();
         yield true;
@@ -124,7 +124,7 @@ class ObjectAlgorithmTest {
         List<Operation> part = witness.stream().sorted().map(operations::get).toList();
         assertThat(Search.run(Operations.of(model, part), limits()))
             .as(() -> part + " of " + operations)
-            .isInstanceOf(SearchResult.Blocked.class);
+            .isInstanceOf(SearchResult.NotLinearizable.class);
         yield true;
       }
       case ObjectAlgorithm.Undecided unused -> {
@@ -190,7 +190,7 @@ class ObjectAlgorithmTest {
                   random.nextInt(3) * 0.2,
                   random.nextInt(3) * 0.15);
       Operations encoded = Operations.of(model, operations);
-      ObjectAlgorithm.Conclusion conclusion = Linearization.withoutSearch(encoded);
+      ObjectAlgorithm.Conclusion conclusion = Linearization.decideWithoutSearch(encoded);
       if (!(conclusion instanceof ObjectAlgorithm.Undecided)) {
         decided++;
         assertThat(conclusion instanceof ObjectAlgorithm.Ordered)
@@ -225,9 +225,9 @@ class ObjectAlgorithmTest {
               ? RowHistories.next(sequence, random, 6, 4, 0.3, 0.1, 0)
               : Vocabulary.of(vocabulary).history(model, random, 6, 4, 0.3, 0.1);
       Operations encoded = Operations.of(model, operations);
-      if (Linearization.withoutSearch(encoded) instanceof ObjectAlgorithm.Contradiction
+      if (Linearization.decideWithoutSearch(encoded) instanceof ObjectAlgorithm.Contradiction
           && Linearization.decide(encoded, limits())
-              instanceof SearchResult.Blocked(int blocked, long unused, long unused2)) {
+              instanceof SearchResult.NotLinearizable(int blocked, long unused, long unused2)) {
         violations++;
         assertThat(Permutations.anyFits(model, knownAt(model, operations, blocked)))
             .as(() -> blocked + " in " + operations)
@@ -235,7 +235,7 @@ class ObjectAlgorithmTest {
         operations.stream()
             .mapToInt(Operation::completion)
             .filter(completion -> completion < blocked)
-            .filter(earlier -> isDecided(encoded.knownAt(earlier)))
+            .filter(earlier -> isDecided(encoded.prefixUpTo(earlier)))
             .forEach(earlier ->
                 assertThat(Permutations.anyFits(model, knownAt(model, operations, earlier)))
                     .as(() -> earlier + " before " + blocked + " in " + operations)
@@ -246,13 +246,13 @@ class ObjectAlgorithmTest {
   }
 
   private static boolean isDecided(Operations operations) {
-    return !(Linearization.withoutSearch(operations) instanceof ObjectAlgorithm.Undecided);
+    return !(Linearization.decideWithoutSearch(operations) instanceof ObjectAlgorithm.Undecided);
   }
 
   private static List<Operation> knownAt(Model<?> model, List<Operation> operations, int event) {
     List<Operation> known = new ArrayList<>();
     for (Operation operation : operations) {
-      Operation then = operation.completion() <= event ? operation : operation.unanswered();
+      Operation then = operation.completion() <= event ? operation : operation.asIndeterminate();
       if (operation.invocation() < event
           && !(then.isIndeterminate() && model.isReadOnly(then.call()))) {
         known.add(then);

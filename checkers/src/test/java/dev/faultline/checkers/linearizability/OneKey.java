@@ -68,15 +68,15 @@ public final class OneKey {
 
   /** Returns the same of {@code operations}, by invocation. */
   public static String conclusion(Model<?> model, List<Operation> operations) {
-    return conclusion(Linearization::withoutSearch, model, operations);
+    return conclusion(Linearization::decideWithoutSearch, model, operations);
   }
 
   /** Returns whether {@code operations}, by invocation, are {@code ordered} or have no order. */
   public static String decided(Model<?> model, List<Operation> operations) {
     return switch (Linearization.decide(Operations.of(model, operations), Limits.NONE)) {
       case SearchResult.Linearizable unused -> "ordered";
-      case SearchResult.Blocked unused -> "no order";
-      case SearchResult.GaveUp gaveUp -> throw new AssertionError(gaveUp);
+      case SearchResult.NotLinearizable unused -> "no order";
+      case SearchResult.BudgetExceeded gaveUp -> throw new AssertionError(gaveUp);
     };
   }
 

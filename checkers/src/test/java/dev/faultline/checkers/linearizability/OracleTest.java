@@ -74,7 +74,8 @@ class OracleTest {
       boolean expected = BruteForce.isLinearizable(history);
       assertThat(Search.run(Operations.of(model, operations(history)), NO_LIMITS))
           .as(() -> describe(history))
-          .isInstanceOf(expected ? SearchResult.Linearizable.class : SearchResult.Blocked.class);
+          .isInstanceOf(
+              expected ? SearchResult.Linearizable.class : SearchResult.NotLinearizable.class);
     }
   }
 
@@ -92,7 +93,9 @@ class OracleTest {
       invalid += expected == Operation.NEVER ? 0 : 1;
       SearchResult result = Search.run(Operations.of(model, operations), NO_LIMITS);
       assertThat(
-              result instanceof SearchResult.Blocked blocked ? blocked.blocked() : Operation.NEVER)
+              result instanceof SearchResult.NotLinearizable blocked
+                  ? blocked.completion()
+                  : Operation.NEVER)
           .as(() -> result + " of " + operations)
           .isEqualTo(expected);
     }
@@ -105,7 +108,7 @@ class OracleTest {
     for (int i = 0; i < 800; i++) {
       History history = randomHistory(random);
       SearchResult result = Search.run(Operations.of(model, operations(history)), NO_LIMITS);
-      if (result instanceof SearchResult.Blocked(int blocked, long unused, long unused2)) {
+      if (result instanceof SearchResult.NotLinearizable(int blocked, long unused, long unused2)) {
         assertThat(BruteForce.isLinearizable(prefix(history, blocked)))
             .as(() -> describe(history))
             .isTrue();

@@ -63,7 +63,8 @@ class OrderTest {
       boolean linearizable =
           Linearization.decide(encoded, limits) instanceof SearchResult.Linearizable;
       assertThat(order.isPresent()).as(operations::toString).isEqualTo(linearizable);
-      assertThat(Search.order(encoded, limits).filter(found -> encoded.isOrder(found, limits)))
+      assertThat(
+              Search.order(encoded, limits).filter(found -> encoded.isLinearization(found, limits)))
           .as(operations::toString)
           .matches(found -> found.isPresent() == linearizable);
       if (order.isPresent()) {
@@ -103,7 +104,7 @@ class OrderTest {
       return 0;
     }
     Operations encoded = Operations.of(model, operations);
-    if (!(Linearization.withoutSearch(encoded) instanceof ObjectAlgorithm.Ordered ordered)) {
+    if (!(Linearization.decideWithoutSearch(encoded) instanceof ObjectAlgorithm.Ordered ordered)) {
       return 0;
     }
     int[] order = Arrays.stream(ordered.order().get()).map(encoded::invocation).toArray();
@@ -127,7 +128,7 @@ class OrderTest {
   @MethodSource("models")
   void anObjectThatChangesInPlaceIsItsModel(String name) {
     Model<?> model = Models.named(name).orElseThrow();
-    if (model instanceof ObjectAlgorithm object && object.inPlace() != null) {
+    if (model instanceof ObjectAlgorithm object && object.newReplayer() != null) {
       holdAgainst(model, object);
     } else {
       assertThat(name).isNotIn("set", "queue", "stack");
@@ -138,7 +139,7 @@ class OrderTest {
     Random random = new Random(4);
     int impossible = 0;
     for (int i = 0; i < HISTORIES; i++) {
-      Predicate<Call> inPlace = Objects.requireNonNull(object.inPlace());
+      Predicate<Call> inPlace = Objects.requireNonNull(object.newReplayer());
       S state = model.initial();
       for (Operation operation :
           Vocabulary.of(model.name()).history(model, random, 12, 3, 0.05, 0.2)) {
@@ -165,7 +166,7 @@ class OrderTest {
     }
     List<Operation> operations = OneKey.operations("set", script);
     Operations encoded = OneKey.encoded("set", script);
-    assertThat(Linearization.parts(encoded)).hasSize(5);
+    assertThat(Linearization.partitions(encoded)).hasSize(5);
     Optional<int[]> order = Linearization.order(encoded, new Limits(LATER, 1 << 26));
     assertIsOrder(OneKey.model("set"), operations, order.orElseThrow());
   }

@@ -7,7 +7,7 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.Report.KeyResult;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import dev.faultline.checkers.linearizability.search.SearchResult;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +25,11 @@ class ReportTest {
 
   @Test
   void addsUpWhatWasFoundOfEachKey() {
-    report.searched(key("a", 3, new SearchResult.Linearizable(10, 500)));
-    violated(key("b", 4, new SearchResult.Blocked(7, 20, 900)), finding("b", 6, 7));
-    report.shrunk(2, 5);
-    report.searched(key("c", 5, new SearchResult.Blocked(9, 40, 700)));
-    report.shrunk(3, 100);
+    report.addResult(key("a", 3, new SearchResult.Linearizable(10, 500)));
+    violated(key("b", 4, new SearchResult.NotLinearizable(7, 20, 900)), finding("b", 6, 7));
+    report.addShrinkStats(2, 5);
+    report.addResult(key("c", 5, new SearchResult.NotLinearizable(9, 40, 700)));
+    report.addShrinkStats(3, 100);
     gaveUp("d", false);
     nanos.set(60 * MILLI);
     CheckResult result = report.result();
@@ -51,12 +51,12 @@ class ReportTest {
 
   @Test
   void oneKeyIsNotSeveral() {
-    report.answered();
-    report.searched(key(null, 1, new SearchResult.Linearizable(0, 0)));
+    report.markHasResults();
+    report.addResult(key(null, 1, new SearchResult.Linearizable(0, 0)));
     assertThat(report.result().verdict()).isEqualTo(Verdict.valid());
     assertThat(report.result().summary())
         .isEqualTo("linearizable as register: 1 operation on 1 key");
-    report.searched(key("b", 1_999, new SearchResult.Linearizable(0, 0)));
+    report.addResult(key("b", 1_999, new SearchResult.Linearizable(0, 0)));
     assertThat(report.result().summary())
         .isEqualTo("linearizable as register: 2,000 operations on 2 keys");
     assertThat(report.result().findings()).isEmpty();
@@ -64,17 +64,17 @@ class ReportTest {
 
   @Test
   void noObservationsIsNotValid() {
-    report.searched(key("a", 0, new SearchResult.Linearizable(0, 0)));
+    report.addResult(key("a", 0, new SearchResult.Linearizable(0, 0)));
     assertThat(report.result().verdict()).isEqualTo(Report.NOTHING_TESTED);
   }
 
   @Test
   void theSameViolationsAreExplainedInWhateverOrderTheyAreFound() {
     for (int rank : List.of(7, 3, 6, 1, 5, 4, 2)) {
-      KeyResult result = key("k" + rank, 4, new SearchResult.Blocked(7, 20, 900));
-      report.searched(result);
-      if (report.explains(rank)) {
-        report.explained(finding("k" + rank, rank), rank);
+      KeyResult result = key("k" + rank, 4, new SearchResult.NotLinearizable(7, 20, 900));
+      report.addResult(result);
+      if (report.selectForExplanation(rank)) {
+        report.addExplanation(finding("k" + rank, rank), rank);
       }
     }
     assertThat(report.result().findings().stream().map(Finding::key))
@@ -87,7 +87,7 @@ class ReportTest {
     for (Finding finding :
         List.of(
             finding("d", 1, 2, 3), finding("c", 8, 9), finding("b", 2, 5), finding("a", 3, 6))) {
-      violated(key(finding.key(), 2, new SearchResult.Blocked(3, 0, 0)), finding);
+      violated(key(finding.key(), 2, new SearchResult.NotLinearizable(3, 0, 0)), finding);
     }
     CheckResult result = report.result();
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
@@ -98,8 +98,8 @@ class ReportTest {
   @Test
   void aViolationOutranksWhateverElseIsUnknown() {
     gaveUp("a", true);
-    report.unsuitable(new UnsuitableCallException(3, "no frob"));
-    violated(key("b", 2, new SearchResult.Blocked(3, 0, 0)), finding("b", 1, 2));
+    report.addUnsupportedCall(new UnsupportedCallException(3, "no frob"));
+    violated(key("b", 2, new SearchResult.NotLinearizable(3, 0, 0)), finding("b", 1, 2));
     assertThat(report.result().verdict()).isEqualTo(Verdict.invalid());
     assertThat(report.result().summary()).isEqualTo("claim of b; also, no frob (event 3)");
   }
@@ -107,9 +107,9 @@ class ReportTest {
   @Test
   void theFirstCallThatIsNotUnderstoodIsNamed() {
     gaveUp("a", true);
-    report.unsuitable(new UnsuitableCallException(5, "no frob"));
-    report.unsuitable(new UnsuitableCallException(3, "no nicate"));
-    report.unsuitable(new UnsuitableCallException(4, "no brate"));
+    report.addUnsupportedCall(new UnsupportedCallException(5, "no frob"));
+    report.addUnsupportedCall(new UnsupportedCallException(3, "no nicate"));
+    report.addUnsupportedCall(new UnsupportedCallException(4, "no brate"));
     assertThat(report.result().verdict()).isEqualTo(Verdict.unknown("no nicate (event 3)"));
     assertThat(report.result().summary()).isEqualTo("no nicate (event 3)");
   }
@@ -122,7 +122,7 @@ class ReportTest {
         "a: the search ran out of time after 14 ms and 1,234 states, having ordered the first 5 of 8 operations; give the check more time, or use fewer operations per key";
     assertThat(report.result().verdict()).isEqualTo(Verdict.unknown(reason));
     gaveUp("b", true);
-    report.searched(key("c", 3, new SearchResult.Linearizable(10, 500)));
+    report.addResult(key("c", 3, new SearchResult.Linearizable(10, 500)));
     assertThat(report.result().verdict())
         .isEqualTo(Verdict.unknown(reason + " (2 keys are undecided)"));
   }
@@ -146,15 +146,16 @@ class ReportTest {
   }
 
   private void violated(KeyResult key, Finding finding) {
-    report.searched(key);
+    report.addResult(key);
     int rank = report.findings().size();
-    assertThat(report.explains(rank)).isTrue();
-    report.explained(finding, rank);
+    assertThat(report.selectForExplanation(rank)).isTrue();
+    report.addExplanation(finding, rank);
   }
 
   private void gaveUp(@Nullable String name, boolean outOfMemory) {
-    SearchResult.GaveUp result = new SearchResult.GaveUp(outOfMemory, 5, 1_234, 600);
-    report.searched(key(name, 8, result));
+    SearchResult.BudgetExceeded result =
+        new SearchResult.BudgetExceeded(outOfMemory, 5, 1_234, 600);
+    report.addResult(key(name, 8, result));
   }
 
   private static KeyResult key(@Nullable String name, int operations, SearchResult result) {

@@ -99,9 +99,7 @@ final class RowHistories {
   private void apply(Pending chosen) {
     boolean takes = chosen.asked.f().equals(model.take());
     Json answer =
-        !takes || state.isEmpty()
-            ? Json.NULL
-            : model.fromTheFront() ? state.getFirst() : state.getLast();
+        !takes || state.isEmpty() ? Json.NULL : model.isFifo() ? state.getFirst() : state.getLast();
     chosen.answered = new Call(chosen.asked.f(), chosen.asked.argument(), answer, Call.Answer.OK);
     List<Json> next = model.step(state, chosen.answered);
     state = next == null ? state : next;

@@ -58,7 +58,7 @@ public final class UniqueValues {
         operations.add(
             new Operation(from, to, random.nextInt(12) == 0 ? spoilt(call, count) : call));
       } else if (!call.f().equals("read")) {
-        operations.add(new Operation(from, Operation.NEVER, Operation.unanswered(call)));
+        operations.add(new Operation(from, Operation.NEVER, Operation.asIndeterminate(call)));
       }
     }
     operations.sort(Comparator.comparingInt(Operation::invocation));

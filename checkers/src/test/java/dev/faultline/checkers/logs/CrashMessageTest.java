@@ -131,7 +131,7 @@ class CrashMessageTest {
   void aMorePreciseMessageKeepsTheReleasedOneAsAnAlias() {
     assertThat(
             CrashMessage.identify(List.of("thread 'a' panicked at a.rs:4:9:", "gap"), 101)
-                .formerly())
+                .legacySymptom())
         .contains("logged panicked at a.rs:#:#:");
   }
 

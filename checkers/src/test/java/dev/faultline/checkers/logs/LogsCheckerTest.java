@@ -42,7 +42,7 @@ class LogsCheckerTest {
         .singleElement()
         .satisfies(finding -> {
           assertThat(finding.severity()).isEqualTo(Finding.Severity.WARNING);
-          Sentences.check(LogsChecker.Trouble.ALARM, finding);
+          Sentences.check(LogsChecker.LogAnomaly.ALARM, finding);
           assertThat(finding.lines()).hasSize(3).last().asString().contains("Caused by");
         });
   }
@@ -94,7 +94,7 @@ class LogsCheckerTest {
     assertThat(check(new Script(), logs).findings())
         .singleElement()
         .satisfies(finding -> {
-          Sentences.check(LogsChecker.Trouble.ALARM, finding);
+          Sentences.check(LogsChecker.LogAnomaly.ALARM, finding);
           assertThat(finding.lines()).hasSize(1);
         });
   }
@@ -136,7 +136,7 @@ class LogsCheckerTest {
             new Script().nemesis("phase", "{\"phase\":\"exited\",\"node\":\"n2\",\"code\":1}"),
             logs);
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
-    Sentences.check(LogsChecker.Trouble.EXITED, result);
+    Sentences.check(LogsChecker.LogAnomaly.EXITED, result);
     assertThat(result.findings().getFirst().lines()).hasSize(20).last().isEqualTo("line 99");
     assertThat(result.findings().getFirst().events()).containsExactly(0);
   }
@@ -145,11 +145,11 @@ class LogsCheckerTest {
   void aBrokenPromiseIsNotLaidAtTheDoorOfTheNodeThatFoundIt() {
     String told = "{\"phase\":\"exited\",\"node\":\"n2\",\"code\":1,\"reason\":\"%s\"}";
     Sentences.check(
-        LogsChecker.Trouble.EXITED,
+        LogsChecker.LogAnomaly.EXITED,
         check(new Script().nemesis("phase", told.formatted("all agree, but n1 does not")), logs));
     String thrown = "java.lang.IllegalStateException: expected 1, but there is 2";
     Sentences.check(
-        LogsChecker.Trouble.EXITED,
+        LogsChecker.LogAnomaly.EXITED,
         check(new Script().nemesis("phase", told.formatted(thrown)), logs));
   }
 
@@ -167,7 +167,7 @@ class LogsCheckerTest {
             "12:00:02 INFO on we go"));
     CheckResult result = check(failing("INTERNAL: internal error: " + MISTAKE), logs);
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
-    Sentences.check(LogsChecker.Trouble.INTERNAL_ERROR, result);
+    Sentences.check(LogsChecker.LogAnomaly.INTERNAL_ERROR, result);
     assertThat(result.findings().getFirst().events()).containsExactly(1);
     assertThat(result.findings().getFirst().lines()).hasSize(2);
   }

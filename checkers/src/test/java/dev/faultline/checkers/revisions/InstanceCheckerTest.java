@@ -34,7 +34,7 @@ class InstanceCheckerTest {
   }
 
   private static List<String> judge(Script script) {
-    return InstanceChecker.judge(new Recorded(script.history())).stream()
+    return InstanceChecker.check(new RevisionHistory(script.history())).stream()
         .map(InvariantViolation::getMessage)
         .toList();
   }

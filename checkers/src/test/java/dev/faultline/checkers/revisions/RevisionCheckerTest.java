@@ -275,7 +275,7 @@ class RevisionCheckerTest {
     assertThat(check(script).verdict()).isEqualTo(Verdict.valid());
     Sentences.check(
         RevisionAnomaly.DUPLICATE_REVISION,
-        RevisionChecker.whereDeletionsFind().check(script.history(), Budget.standard()));
+        RevisionChecker.assumingDeletedKeysExist().check(script.history(), Budget.standard()));
   }
 
   @Test

@@ -71,7 +71,8 @@ class RevisionOracleTest {
 
   private void judge(int seed, RandomStore store, boolean complete) {
     History history = store.history(3);
-    CheckResult result = RevisionChecker.whereDeletionsFind().check(history, Budget.standard());
+    CheckResult result =
+        RevisionChecker.assumingDeletedKeysExist().check(history, Budget.standard());
     boolean explained = EveryOrder.explains(store);
     boolean refuted = result.verdict().word().equals("INVALID");
     if (explained || complete || tellsAll(store)) {

@@ -38,7 +38,7 @@ class WatchSymptomTest {
   }
 
   private CheckResult check() {
-    return RevisionChecker.whereDeletionsFind().check(script.history(), Budget.standard());
+    return RevisionChecker.assumingDeletedKeysExist().check(script.history(), Budget.standard());
   }
 
   private List<String> kinds() {

@@ -9,7 +9,7 @@ import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.EventType;
-import dev.faultline.checkers.rules.RulesChecker.Breach;
+import dev.faultline.checkers.rules.RulesChecker.RuleAnomaly;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -48,7 +48,7 @@ class OccurrenceCheckTest {
 
     Finding finding = check(script).findings().getFirst();
 
-    Sentences.check(Breach.LOST_EFFECT, finding);
+    Sentences.check(RuleAnomaly.LOST_EFFECT, finding);
     assertThat(finding.claim()).contains("order with id=2");
     assertThat(finding.events()).containsExactly(2, 3, 6, 7);
     assertThat(finding.lines())
@@ -60,7 +60,7 @@ class OccurrenceCheckTest {
     script.invoke(1, "order", "{\"id\":1}").info(1);
     list(EXACTLY_ONCE, "[1, \"1\"]");
 
-    Sentences.check(Breach.DUPLICATE_EFFECT, check(script));
+    Sentences.check(RuleAnomaly.DUPLICATE_EFFECT, check(script));
   }
 
   @Test
@@ -68,7 +68,7 @@ class OccurrenceCheckTest {
     script.invoke(1, "order", "{\"id\":1}").fail(1, "http-409");
     list("each order.id at least once", "[1]");
 
-    Sentences.check(Breach.REFUSED_BUT_APPLIED, check(script));
+    Sentences.check(RuleAnomaly.REFUSED_BUT_APPLIED, check(script));
   }
 
   @Test

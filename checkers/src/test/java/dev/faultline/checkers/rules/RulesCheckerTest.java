@@ -30,7 +30,7 @@ class RulesCheckerTest {
     CheckResult result = result();
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
     assertThat(result.findings()).hasSize(1);
-    Sentences.check(RulesChecker.Breach.WRONG_ANSWER, result);
+    Sentences.check(RulesChecker.RuleAnomaly.WRONG_ANSWER, result);
     assertThat(result.findings().getFirst().events()).containsExactly(2, 3, 4, 5, 6);
   }
 

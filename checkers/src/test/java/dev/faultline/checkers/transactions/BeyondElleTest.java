@@ -49,7 +49,7 @@ class BeyondElleTest {
       // What the fast pass finds without assumptions is proven by GoldenSetTest.
       if (golden.valid().equals("true")
           && analysis.verdict() instanceof Verdict.Invalid
-          && golden.analyse().broken().isEmpty()) {
+          && golden.analyse().violations().isEmpty()) {
         rows.add(prove(golden, analysis));
       }
     }
@@ -70,10 +70,10 @@ class BeyondElleTest {
     for (ConsistencyModel model : IsolationOracleTest.MODELS.keySet()) {
       TransactionOptions options = TransactionOptions.of(model);
       if (golden.options().models().stream().anyMatch(asked -> ModelLattice.implies(asked, model))
-          && !check(database.transactions(all), options).broken().isEmpty()) {
+          && !check(database.transactions(all), options).violations().isEmpty()) {
         for (int i = all.size() - 1; i >= 0; i--) {
           List<Txn> fewer = without(all, all.get(i));
-          all = check(database.transactions(fewer), options).broken().isEmpty() ? all : fewer;
+          all = check(database.transactions(fewer), options).violations().isEmpty() ? all : fewer;
         }
         Promise promise = IsolationOracleTest.MODELS.get(model);
         assertThat(
@@ -84,7 +84,7 @@ class BeyondElleTest {
         return String.join(
             "\t",
             golden.name(),
-            analysis.broken().stream().map(Anomaly::word).collect(Collectors.joining(" ")),
+            analysis.violations().stream().map(Anomaly::word).collect(Collectors.joining(" ")),
             model.word(),
             all.stream().map(txn -> "" + txn.completion).collect(Collectors.joining(" ")));
       }
@@ -96,12 +96,12 @@ class BeyondElleTest {
     List<Txn> all = new ArrayList<>();
     for (int t = 0; t < transactions.count(); t++) {
       List<Op> ops = new ArrayList<>();
-      for (int i = transactions.first(t); i < transactions.end(t); i++) {
+      for (int i = transactions.firstOperation(t); i < transactions.endOperation(t); i++) {
         int read = i;
         Op op = new Op(transactions.isWrite(i), transactions.key(i), transactions.value(i));
         op.seen =
             IntStream.range(0, transactions.length(i))
-                .mapToObj(place -> transactions.seen(read, place))
+                .mapToObj(place -> transactions.versionRead(read, place))
                 .toList();
         ops.add(op);
       }

@@ -225,7 +225,7 @@ class DiagramTest {
     CheckResult result = check(ring(3, 2, "k"));
     assertThat(Diagram.of(result.details())).isEqualTo(Diagram.of(result));
     assertThat(only(result).name()).isEqualTo("G2-item-1");
-    assertThat(only(result).shows(result.findings().getFirst())).isTrue();
+    assertThat(only(result).illustrates(result.findings().getFirst())).isTrue();
   }
 
   /** Each transaction appends to one list and finds the next one's empty: a ring of them. */

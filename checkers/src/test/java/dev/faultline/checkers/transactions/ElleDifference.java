@@ -29,7 +29,7 @@ enum ElleDifference {
           && (comparison.kinds().equals(Set.of("closure"))
               || (golden.valid().equals("unknown")
                   && comparison.isElleWithoutDependencies()
-                  && comparison.ours().broken().isEmpty()));
+                  && comparison.ours().violations().isEmpty()));
     }
   },
   /**
@@ -64,9 +64,9 @@ enum ElleDifference {
           .filter(word -> !word.equals("internal"))
           .forEach(word -> others.add(Anomaly.named(word).orElseThrow()));
       return golden.details("internal").stream().allMatch(ElleDifference::isNilAgainstEmpty)
-          && ModelLattice.impossible(others)
-              .equals(ModelLattice.impossible(comparison.ours().counts.keySet()))
-          && comparison.ours().broken().isEmpty() == others.isEmpty();
+          && ModelLattice.ruledOutBy(others)
+              .equals(ModelLattice.ruledOutBy(comparison.ours().counts.keySet()))
+          && comparison.ours().violations().isEmpty() == others.isEmpty();
     }
   },
   /**
@@ -156,7 +156,7 @@ enum ElleDifference {
     @Override
     boolean isProven(GoldenCase golden, GoldenComparison comparison) {
       return golden.isAmbiguous()
-          && comparison.ours().broken().contains(Anomaly.INCOMPATIBLE_ORDER)
+          && comparison.ours().violations().contains(Anomaly.INCOMPATIBLE_ORDER)
           && new GoldenComparison(golden, golden.analyseFromTheEnd()).differences().isEmpty();
     }
   };

@@ -50,9 +50,9 @@ final class GoldenComparison {
     equal("valid", golden.valid(), valid());
     if (!golden.valid().equals("error")) {
       boolean silent = valid().equals("true");
-      ModelLattice.Impossible impossible = ModelLattice.impossible(found());
-      equal("not", golden.words("not"), silent ? Set.of() : words(impossible.not()));
-      equal("alsoNot", golden.words("alsoNot"), silent ? Set.of() : words(impossible.alsoNot()));
+      ModelLattice.RuledOut impossible = ModelLattice.ruledOutBy(found());
+      equal("not", golden.words("not"), silent ? Set.of() : words(impossible.weakest()));
+      equal("alsoNot", golden.words("alsoNot"), silent ? Set.of() : words(impossible.stronger()));
       anomalies();
       edges();
     }
@@ -88,7 +88,7 @@ final class GoldenComparison {
 
   /** Tells whether values that nobody wrote are taken for those that registers began with. */
   boolean holdsMoreAtFirst() {
-    return ours.transactions.versions.heldBefore() > 0;
+    return ours.transactions.versions.preloadedKeyCount() > 0;
   }
 
   private Set<Anomaly> found() {
@@ -99,7 +99,7 @@ final class GoldenComparison {
   }
 
   private Set<Anomaly> broken() {
-    Set<Anomaly> broken = ours.broken();
+    Set<Anomaly> broken = ours.violations();
     broken.removeAll(leftOut);
     return broken;
   }
@@ -161,7 +161,7 @@ final class GoldenComparison {
   }
 
   private boolean isElles(Cycle cycle, int place) {
-    String kind = Dependency.word(cycle.kind(place));
+    String kind = Dependency.label(cycle.kind(place));
     Set<List<Integer>> edges = golden.edges(kind);
     boolean closes = kind.equals("process") || kind.equals("realtime");
     List<Integer> edge =
@@ -193,7 +193,7 @@ final class GoldenComparison {
     for (String kind : List.of("ww", "wr", "rw", "process", "realtime")) {
       edges.put(kind, new HashSet<>());
     }
-    Txns.visit(ours.dependencies, (from, to, kind) -> add(Dependency.word(kind), from, to));
+    Txns.visit(ours.dependencies, (from, to, kind) -> add(Dependency.label(kind), from, to));
     Set<List<Integer>> overMoments = new HashSet<>();
     for (int node = 0; node < ours.graph.nodes(); node++) {
       ours.graph.visit(

@@ -72,7 +72,7 @@ class KeysTest {
     List<Integer> numbers = keys.stream().map(versions::key).toList();
     assertThat(numbers).doesNotHaveDuplicates();
     assertThat(keys.stream().map(versions::key)).isEqualTo(numbers);
-    assertThat(versions.keys()).isEqualTo(keys.size());
+    assertThat(versions.keyCount()).isEqualTo(keys.size());
     List<String> names = numbers.stream().map(versions::keyName).toList();
     assertThat(names).doesNotHaveDuplicates();
     assertThat(names).startsWith("1", "\"1\"").contains("x", "", "null", "\"null\"", "[1]");

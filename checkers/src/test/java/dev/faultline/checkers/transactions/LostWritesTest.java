@@ -35,7 +35,7 @@ class LostWritesTest {
             transactions,
             TransactionOptions.of(ConsistencyModel.STRICT_SERIALIZABLE),
             new Deadline(Long.MAX_VALUE / 2));
-    assertThat(analysis.broken()).containsExactly(Anomaly.G_SINGLE_ITEM_REALTIME);
+    assertThat(analysis.violations()).containsExactly(Anomaly.G_SINGLE_ITEM_REALTIME);
     assertThat(analysis.cycles(Anomaly.G_SINGLE_ITEM_REALTIME))
         .singleElement()
         .satisfies(cycle -> assertThat(cycle.length()).isEqualTo(2));

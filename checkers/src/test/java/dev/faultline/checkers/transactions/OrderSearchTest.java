@@ -60,7 +60,7 @@ class OrderSearchTest {
     assertThat(Diagram.of(result))
         .singleElement()
         .satisfies(diagram -> {
-          assertThat(diagram.shows(result.violations().getFirst())).isTrue();
+          assertThat(diagram.illustrates(result.violations().getFirst())).isTrue();
           assertThat(diagram.svg()).contains("if T1 commits before T2", "if T2 commits before T1");
         });
   }
@@ -192,7 +192,7 @@ class OrderSearchTest {
           new ArrayList<>(
               IntStream.range(0, 5).filter(t -> !transactions.get(t).isFailed()).boxed().toList());
       for (Level level : Level.values()) {
-        boolean isRefuted = !check(transactions, level).broken().isEmpty();
+        boolean isRefuted = !check(transactions, level).violations().isEmpty();
         refuted += isRefuted ? 1 : 0;
         for (int attempt = 0;
             isRefuted && transactions.problems.count() == 0 && attempt < 50;

@@ -40,9 +40,9 @@ class RegisterHistoriesTest {
     assertThat(txns.texts())
         .contains(
             "T1 read x as 1 and later as 2, because another transaction changed it in between");
-    assertThat(txns.check(TransactionOptions.of(ConsistencyModel.REPEATABLE_READ)).broken())
+    assertThat(txns.check(TransactionOptions.of(ConsistencyModel.REPEATABLE_READ)).violations())
         .containsExactly(Anomaly.G_SINGLE_ITEM);
-    assertThat(txns.check(TransactionOptions.of(ConsistencyModel.READ_COMMITTED)).broken())
+    assertThat(txns.check(TransactionOptions.of(ConsistencyModel.READ_COMMITTED)).violations())
         .isEmpty();
     assertThat(Txns.registers("0 ok w x 1", "2 ok r x 1; r x null").anomalies())
         .containsKey("G-single-item");

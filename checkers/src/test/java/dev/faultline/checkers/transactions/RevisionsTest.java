@@ -83,7 +83,7 @@ class RevisionsTest {
 
   @Test
   void bothTransactionsWithConflictingRevisionsAreNamed() {
-    List<AnomalyCollector.Found> instances =
+    List<AnomalyCollector.Instance> instances =
         Txns.registers("0 ok w y 9", "1 ok w x 1 @5", "2 ok r x 1 @5", "3 ok r x 1 @6")
             .check(TransactionOptions.standard())
             .instances();

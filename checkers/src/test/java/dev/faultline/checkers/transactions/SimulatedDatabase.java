@@ -348,7 +348,7 @@ final class SimulatedDatabase {
     if (op.write) {
       transactions.addWrite(key, Json.of(op.value));
       if (tells(txn) && op.revision > 0) {
-        transactions.noteRevision(op.revision);
+        transactions.recordRevision(op.revision);
       }
     } else if (txn.outcome != EventType.OK) {
       transactions.addUnknownRead(key);
@@ -360,7 +360,7 @@ final class SimulatedDatabase {
       int value = op.seen.getLast();
       transactions.addRead(key, Json.of(value));
       if (tells(txn)) {
-        transactions.noteRevision(revisionOf(op.key, value));
+        transactions.recordRevision(revisionOf(op.key, value));
       }
     }
   }

@@ -44,7 +44,7 @@ class SmallStructuresTest {
     int x = versions.key(Json.of("x"));
     int y = versions.key(Json.of("y"));
     assertThat(versions.key(Json.of("x"))).isEqualTo(x);
-    assertThat(versions.keys()).isEqualTo(2);
+    assertThat(versions.keyCount()).isEqualTo(2);
     assertThat(versions.keyName(y)).isEqualTo("y");
     for (int i = 0; i < 2_000; i++) {
       int version = versions.version(i % 2 == 0 ? x : y, versions.values.encode(Json.of(i / 2)));
@@ -126,7 +126,7 @@ class SmallStructuresTest {
     for (int t = 0; t < 5_000; t++) {
       transactions.begin(new Transaction(t % 7, 2 * t, 2 * t + 1, EventType.OK, t, t + 1L));
       transactions.addWrite(x, Json.of(t));
-      transactions.noteRevision(10L * t);
+      transactions.recordRevision(10L * t);
       transactions.addUnknownRead(x);
     }
     for (int t = 0; t < 5_000; t++) {
@@ -134,14 +134,14 @@ class SmallStructuresTest {
       assertThat(transactions.get(t).invocation()).isEqualTo(2 * t);
       assertThat(transactions.get(t).completion()).isEqualTo(2 * t + 1);
       assertThat(transactions.get(t).completionNanos()).isEqualTo(t + 1L);
-      assertThat(transactions.first(t)).isEqualTo(2 * t);
+      assertThat(transactions.firstOperation(t)).isEqualTo(2 * t);
       assertThat(transactions.isWrite(2 * t)).isTrue();
       assertThat(transactions.value(2 * t)).as("after the initial state").isEqualTo(1 + t);
       assertThat(transactions.revision(2 * t)).isEqualTo(10L * t);
       assertThat(transactions.revision(2 * t + 1)).isZero();
     }
     assertThat(transactions.count()).isEqualTo(5_000);
-    assertThat(transactions.end(4_999)).isEqualTo(10_000);
+    assertThat(transactions.endOperation(4_999)).isEqualTo(10_000);
   }
 
   private static int read(ListStore lists, int key, int... elements) {

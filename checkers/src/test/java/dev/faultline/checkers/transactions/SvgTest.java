@@ -84,12 +84,12 @@ class SvgTest {
 
   @Test
   void aTextIsBrokenWhereItHasSpaces() {
-    assertThat(Svg.lines("one two three", 13, 2)).containsExactly("one two three");
-    assertThat(Svg.lines("one two three", 12, 2)).containsExactly("one two", "three");
-    assertThat(Svg.lines("one two three", 7, 2)).containsExactly("one two", "three");
-    assertThat(Svg.lines("one two three", 4, 4)).containsExactly("one", "two", "thre", "e");
-    assertThat(Svg.lines("one two three", 4, 2)).containsExactly("one", "two…");
-    assertThat(Svg.lines("🙂🙂🙂🙂🙂", 2, 9)).containsExactly("🙂🙂", "🙂🙂", "🙂");
+    assertThat(Svg.wrap("one two three", 13, 2)).containsExactly("one two three");
+    assertThat(Svg.wrap("one two three", 12, 2)).containsExactly("one two", "three");
+    assertThat(Svg.wrap("one two three", 7, 2)).containsExactly("one two", "three");
+    assertThat(Svg.wrap("one two three", 4, 4)).containsExactly("one", "two", "thre", "e");
+    assertThat(Svg.wrap("one two three", 4, 2)).containsExactly("one", "two…");
+    assertThat(Svg.wrap("🙂🙂🙂🙂🙂", 2, 9)).containsExactly("🙂🙂", "🙂🙂", "🙂");
   }
 
   /** Returns what was drawn on the ground. */

@@ -240,7 +240,7 @@ class TransactionFileTest {
         .singleElement()
         .satisfies(diagram -> {
           assertThat(diagram.name()).isEqualTo("G-single-item-realtime-1");
-          assertThat(diagram.shows(result.findings().getFirst())).isTrue();
+          assertThat(diagram.illustrates(result.findings().getFirst())).isTrue();
           assertThat(diagram.svg()).startsWith("<svg xmlns").endsWith("</svg>");
         });
   }

@@ -158,7 +158,7 @@ class TransactionReaderTest {
     List<String> lines = new ArrayList<>();
     for (int t = 0; t < read.count(); t++) {
       StringBuilder revisions = new StringBuilder();
-      for (int op = read.first(t); op < read.end(t); op++) {
+      for (int op = read.firstOperation(t); op < read.endOperation(t); op++) {
         revisions.append(read.revision(op) == 0 ? "" : " @" + read.revision(op));
       }
       lines.add(

@@ -96,7 +96,7 @@ final class Txns {
   /** Returns what the instances say that are no cycles. */
   List<String> texts() {
     return check(TransactionOptions.of(ConsistencyModel.SERIALIZABLE)).instances().stream()
-        .map(AnomalyCollector.Found::text)
+        .map(AnomalyCollector.Instance::text)
         .toList();
   }
 
@@ -118,10 +118,10 @@ final class Txns {
                 "T%d %s T%d by %d, %d"
                     .formatted(
                         from,
-                        Dependency.word(kind),
+                        Dependency.label(kind),
                         to,
-                        reason.fromOperation() - transactions.first(from),
-                        reason.toOperation() - transactions.first(to)));
+                        reason.fromOperation() - transactions.firstOperation(from),
+                        reason.toOperation() - transactions.firstOperation(to)));
           }
         });
     return all.stream().sorted().toList();

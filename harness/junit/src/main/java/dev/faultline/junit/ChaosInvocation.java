@@ -57,7 +57,7 @@ final class ChaosInvocation
   private @Nullable Cluster cluster;
 
   /** Held during a run, because JUnit may abandon the thread that waits for the run. */
-  private final Lock running = new ReentrantLock();
+  private final Lock runLock = new ReentrantLock();
 
   ChaosInvocation(ChaosTest test, Seed seed, boolean isRandomSeed) {
     this.test = test;
@@ -77,16 +77,18 @@ final class ChaosInvocation
 
   @Override
   public void beforeTestExecution(ExtensionContext context) {
-    List<Class<?>> wanted = Arrays.asList(context.getRequiredTestMethod().getParameterTypes());
-    if (!wanted.contains(Cluster.class) && !wanted.contains(RecordedHistory.class)) {
+    List<Class<?>> parameterTypes =
+        Arrays.asList(context.getRequiredTestMethod().getParameterTypes());
+    if (!parameterTypes.contains(Cluster.class)
+        && !parameterTypes.contains(RecordedHistory.class)) {
       return;
     }
-    if (wanted.contains(Report.class)) {
+    if (parameterTypes.contains(Report.class)) {
       throw new IllegalArgumentException(
           "a test method can take a Report (Faultline runs the clients) or a Cluster (the test"
               + " runs its own clients), but not both");
     }
-    cluster = Cluster.start(scenario(), List.of(again(context)));
+    cluster = Cluster.start(scenario(), List.of(reproduceCommand(context)));
   }
 
   @Override
@@ -96,11 +98,11 @@ final class ChaosInvocation
       ExtensionContext context)
       throws Throwable {
     if (cluster == null) {
-      running.lock();
+      runLock.lock();
       try {
-        report.complete(carryOut(context));
+        report.complete(executeRun(context));
       } finally {
-        running.unlock();
+        runLock.unlock();
       }
     }
     invocation.proceed();
@@ -110,25 +112,25 @@ final class ChaosInvocation
     return ChaosTestExtension.scenario(test).seed(seed.toString());
   }
 
-  private Report carryOut(ExtensionContext context) {
-    Report done =
+  private Report executeRun(ExtensionContext context) {
+    Report result =
         Faultline.run(
             scenario(),
             isRandomSeed,
             next -> {
               seed = next;
-              return List.of(again(context));
+              return List.of(reproduceCommand(context));
             });
-    publish(context, done.directory(), done.verdict());
-    if (done.verdict() instanceof Verdict.Unknown && test.unknown() == ChaosTest.Unknown.ABORT) {
-      throw new TestAbortedException(done.text());
+    publish(context, result.directory(), result.verdict());
+    if (result.verdict() instanceof Verdict.Unknown && test.unknown() == ChaosTest.Unknown.ABORT) {
+      throw new TestAbortedException(result.text());
     }
-    if (!(done.verdict() instanceof Verdict.Valid)) {
-      AssertionError failure = new AssertionError(done.text());
+    if (!(result.verdict() instanceof Verdict.Valid)) {
+      AssertionError failure = new AssertionError(result.text());
       failure.setStackTrace(new StackTraceElement[0]); // No frame belongs to the test.
       throw failure;
     }
-    return done;
+    return result;
   }
 
   /**
@@ -138,19 +140,19 @@ final class ChaosInvocation
   @Override
   public void handleTestExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
-    String again = again(context);
-    if (!String.valueOf(failure.getMessage()).contains(again)) {
-      failure.addSuppressed(new RepeatNote(again));
+    String reproduceCommand = reproduceCommand(context);
+    if (!String.valueOf(failure.getMessage()).contains(reproduceCommand)) {
+      failure.addSuppressed(new ReproduceHint(reproduceCommand));
     }
     throw failure;
   }
 
   /** A suppressed exception that prints the reproduction command below a failure's stack trace. */
-  private static final class RepeatNote extends Exception {
+  private static final class ReproduceHint extends Exception {
 
     @Serial private static final long serialVersionUID = 1L;
 
-    RepeatNote(String command) {
+    ReproduceHint(String command) {
       super("again: " + command, null, false, false);
     }
   }
@@ -161,13 +163,13 @@ final class ChaosInvocation
    */
   @Override
   public void afterTestExecution(ExtensionContext context) {
-    running.lock();
+    runLock.lock();
     try {
       if (cluster != null) {
         cluster.close();
       }
     } finally {
-      running.unlock();
+      runLock.unlock();
       if (cluster != null) {
         publish(context, cluster.directory(), null);
       }
@@ -176,15 +178,15 @@ final class ChaosInvocation
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return value(parameter.getParameter().getType()) != null;
+    return parameterValue(parameter.getParameter().getType()) != null;
   }
 
   @Override
   public @Nullable Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return value(parameter.getParameter().getType());
+    return parameterValue(parameter.getParameter().getType());
   }
 
-  private @Nullable Object value(Class<?> type) {
+  private @Nullable Object parameterValue(Class<?> type) {
     if (type == Report.class) {
       return cluster == null ? new Report(() -> report.join().run()) : null;
     }
@@ -195,10 +197,10 @@ final class ChaosInvocation
   }
 
   /** Returns the Gradle or Maven command that reruns this test with this seed. */
-  private String again(ExtensionContext context) {
+  private String reproduceCommand(ExtensionContext context) {
     Class<?> type = context.getRequiredTestClass();
     String method = context.getRequiredTestMethod().getName();
-    String property = " -D" + ChaosTestExtension.SEED + "=" + seed;
+    String property = " -D" + ChaosTestExtension.SEED_PROPERTY + "=" + seed;
     if (System.getProperty("org.gradle.test.worker") != null) {
       return "gradle test --tests '" + type.getName() + "." + method + "'" + property;
     }
@@ -217,7 +219,7 @@ final class ChaosInvocation
   private void publish(ExtensionContext context, Path directory, @Nullable Verdict verdict) {
     Map<String, String> entries = new LinkedHashMap<>();
     entries.put("faultline.seed", seed.toString());
-    entries.put("faultline.again", again(context));
+    entries.put("faultline.again", reproduceCommand(context));
     entries.put("faultline.run", directory.toString());
     if (verdict != null) {
       entries.put("faultline.verdict", verdict.word());

@@ -3,7 +3,7 @@ package dev.faultline.junit;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -29,21 +29,21 @@ final class ChaosTestExtension
     implements TestTemplateInvocationContextProvider, ExecutionCondition {
 
   /** The system property, or JUnit configuration parameter, that selects a single seed to rerun. */
-  static final String SEED = "faultline.seed";
+  static final String SEED_PROPERTY = "faultline.seed";
 
   private static final ExtensionContext.Namespace STORE =
       ExtensionContext.Namespace.create(ChaosTestExtension.class);
 
-  private static final String MISSING = "missing";
+  private static final String MISSING_REQUIREMENT_KEY = "missing";
 
   /** Checks the requirements once per test method, and caches the result for its invocations. */
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
     ExtensionContext.Store store = context.getStore(STORE);
-    String missing = store.get(MISSING, String.class);
+    String missing = store.get(MISSING_REQUIREMENT_KEY, String.class);
     if (missing == null) {
-      missing = annotation(context).map(ChaosTestExtension::missing).orElse("");
-      store.put(MISSING, missing);
+      missing = annotation(context).map(ChaosTestExtension::missingRequirement).orElse("");
+      store.put(MISSING_REQUIREMENT_KEY, missing);
     }
     return missing.isEmpty()
         ? ConditionEvaluationResult.enabled("all requirements are met")
@@ -54,7 +54,7 @@ final class ChaosTestExtension
    * Returns what this machine lacks to run the cluster of {@code test} and how to install it, or an
    * empty string if nothing is missing.
    */
-  private static String missing(ChaosTest test) {
+  private static String missingRequirement(ChaosTest test) {
     try {
       Scenario scenario = scenario(test).build();
       return switch (scenario.cluster().kind()) {
@@ -63,7 +63,7 @@ final class ChaosTestExtension
           Engine.connect();
           yield "";
         }
-        case PROCESS -> RunSetup.ask(scenario, system -> missingProgram(system, scenario));
+        case PROCESS -> RunSetup.querySystem(scenario, system -> missingProgram(system, scenario));
       };
     } catch (EnvironmentException e) {
       return text(e);
@@ -85,7 +85,8 @@ final class ChaosTestExtension
       return ""; // A missing build or a wrong kind of cluster must fail the test.
     }
     try {
-      system.process(FirstStart.nowhere(system, cluster.nodeNames()), cluster.options());
+      system.process(
+          NodeProvisioning.placeholderAddresses(system, cluster.nodeNames()), cluster.options());
       return "";
     } catch (EnvironmentException e) {
       return text(e);
@@ -122,10 +123,10 @@ final class ChaosTestExtension
   }
 
   private static List<Seed> fixedSeeds(ChaosTest test, ExtensionContext context) {
-    Optional<String> repeated =
-        context.getConfigurationParameter(SEED).filter(text -> !text.isBlank());
-    if (repeated.isPresent()) {
-      return List.of(Seed.parse(repeated.get()));
+    Optional<String> seedOverride =
+        context.getConfigurationParameter(SEED_PROPERTY).filter(text -> !text.isBlank());
+    if (seedOverride.isPresent()) {
+      return List.of(Seed.parse(seedOverride.get()));
     }
     return Arrays.stream(test.seeds()).map(Seed::parse).toList();
   }
@@ -136,13 +137,13 @@ final class ChaosTestExtension
     if (!test.scenario().isEmpty()) {
       scenario.file(test.scenario());
     }
-    say(scenario, "system", test.system());
+    setIfNotEmpty(scenario, "system", test.system());
     if (test.systemClass() != SystemUnderTest.class) {
       scenario.system(test.systemClass());
     }
-    say(scenario, "cluster", test.cluster());
-    say(scenario, "faults", String.join(",", test.faults()));
-    say(scenario, "duration", test.duration());
+    setIfNotEmpty(scenario, "cluster", test.cluster());
+    setIfNotEmpty(scenario, "faults", String.join(",", test.faults()));
+    setIfNotEmpty(scenario, "duration", test.duration());
     for (String option : test.options()) {
       int equals = option.indexOf('=');
       if (equals < 0) {
@@ -154,7 +155,7 @@ final class ChaosTestExtension
     return scenario;
   }
 
-  private static void say(ScenarioBuilder scenario, String key, String value) {
+  private static void setIfNotEmpty(ScenarioBuilder scenario, String key, String value) {
     if (!value.isEmpty()) {
       scenario.option(key, value);
     }

@@ -5,9 +5,9 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.nemesis.FaultRecord;
+import dev.faultline.harness.run.InteractiveCluster;
 import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.RunSetup;
-import dev.faultline.harness.run.StandingCluster;
 import dev.faultline.harness.system.machine.RunCertificates;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.FaultSpec;
@@ -40,40 +40,41 @@ import javax.net.ssl.SSLContext;
  */
 public final class Cluster implements AutoCloseable {
 
-  private final RunSetup preparation;
-  private final StandingCluster cluster;
+  private final RunSetup setup;
+  private final InteractiveCluster cluster;
   private final RecordedHistory history;
   private final Seed seed;
 
-  private Cluster(RunSetup preparation, StandingCluster cluster, RecordedHistory history) {
-    this.preparation = preparation;
+  private Cluster(RunSetup setup, InteractiveCluster cluster, RecordedHistory history) {
+    this.setup = setup;
     this.cluster = cluster;
     this.history = history;
-    this.seed = preparation.request().scenario().seed();
+    this.seed = setup.request().scenario().seed();
   }
 
   /**
-   * Starts the cluster that {@code scenario} describes; {@code again} holds the commands that
-   * reproduce it.
+   * Starts the cluster that {@code scenario} describes; {@code reproduceCommands} holds the
+   * commands that reproduce it.
    */
-  static Cluster start(ScenarioBuilder scenario, List<String> again) {
-    RunSetup preparation;
+  static Cluster start(ScenarioBuilder scenario, List<String> reproduceCommands) {
+    RunSetup setup;
     try {
-      preparation = RunSetup.ofCluster(scenario.faults("none").build(), Faultline.runs(), again);
+      setup =
+          RunSetup.ofCluster(scenario.faults("none").build(), Faultline.runs(), reproduceCommands);
     } catch (UserError e) {
       throw Faultline.unchecked(e);
     }
     try {
       RecordedHistory history = new RecordedHistory();
-      StandingCluster cluster = StandingCluster.start(preparation.request(), history::add);
-      history.endMessagesWith(
-          repeat(preparation.request())
+      InteractiveCluster cluster = InteractiveCluster.start(setup.request(), history::add);
+      history.setFailureFooter(
+          repeat(setup.request())
               + "\n"
               + ResultScreen.label("report")
               + cluster.directory().reportHtml());
-      return new Cluster(preparation, cluster, history);
+      return new Cluster(setup, cluster, history);
     } catch (Exception e) {
-      preparation.close();
+      setup.close();
       throw Faultline.unchecked(e);
     }
   }
@@ -82,9 +83,9 @@ public final class Cluster implements AutoCloseable {
    * Returns the line with the reproduction command or seed that is appended to assertion failures.
    */
   private static String repeat(RunRequest run) {
-    return run.again().isEmpty()
+    return run.reproduceCommands().isEmpty()
         ? ResultScreen.label("seed") + run.scenario().seed()
-        : ResultScreen.label("reproduce") + run.again().getFirst();
+        : ResultScreen.label("reproduce") + run.reproduceCommands().getFirst();
   }
 
   /** Returns the names of the nodes: {@code n1}, {@code n2} and so on. */
@@ -104,7 +105,7 @@ public final class Cluster implements AutoCloseable {
    * the scenario sets {@code tls=true}.
    */
   public Optional<SSLContext> tls() {
-    return preparation.request().certificates().map(RunCertificates::client);
+    return setup.request().certificates().map(RunCertificates::client);
   }
 
   /**
@@ -129,7 +130,7 @@ public final class Cluster implements AutoCloseable {
   public List<String> inject(String fault) {
     FaultRecord injected;
     try {
-      injected = cluster.strike(FaultSpec.parse(fault));
+      injected = cluster.inject(FaultSpec.parse(fault));
     } catch (PlanException e) {
       throw new IllegalArgumentException(e.getMessage() + ". " + e.remedy(), e);
     }
@@ -158,14 +159,14 @@ public final class Cluster implements AutoCloseable {
    *     message describes the problem and where the logs are
    */
   public void heal() {
-    List<String> troubles = cluster.heal();
-    String exits = exits();
+    List<String> problems = cluster.heal();
+    String exits = describeExits();
     if (!exits.isEmpty()) {
       throw new AssertionError(exits);
     }
-    if (!troubles.isEmpty()) {
+    if (!problems.isEmpty()) {
       throw new AssertionError(
-          "the cluster did not recover: " + String.join("; ", troubles) + logs());
+          "the cluster did not recover: " + String.join("; ", problems) + logs());
     }
   }
 
@@ -180,11 +181,11 @@ public final class Cluster implements AutoCloseable {
   /**
    * Returns a random generator for the test's own choices, derived from the run's seed.
    *
-   * @param use the name of the random stream. Each name has an independent stream, and every call
-   *     returns a generator at the start of that stream. A generator is not thread-safe
+   * @param streamName the name of the random stream. Each name has an independent stream, and every
+   *     call returns a generator at the start of that stream. A generator is not thread-safe
    */
-  public RandomGenerator random(String use) {
-    return seed.fork("test " + use).random();
+  public RandomGenerator random(String streamName) {
+    return seed.fork("test " + streamName).random();
   }
 
   /** Returns the seed from which all random choices derive. */
@@ -205,12 +206,12 @@ public final class Cluster implements AutoCloseable {
    */
   @Override
   public void close() {
-    String exits = exits();
+    String exits = describeExits();
     boolean interrupted = Thread.interrupted(); // An interrupted thread cannot write files.
-    try (preparation) {
+    try (setup) {
       cluster.close();
       history.write(cluster.directory().historyNdjson());
-      new ClusterReport(preparation.request(), cluster.directory(), history, exits).write();
+      new ClusterReport(setup.request(), cluster.directory(), history, exits).write();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
@@ -224,7 +225,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /** Describes the nodes that exited unexpectedly; empty if none did. */
-  private String exits() {
+  private String describeExits() {
     List<NodeExit> exits = cluster.exits();
     return exits.isEmpty()
         ? ""

@@ -14,7 +14,7 @@ import dev.faultline.results.FaultAvailability;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary;
-import dev.faultline.results.WallReading;
+import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.page.RunPage;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
@@ -71,8 +71,8 @@ record ClusterReport(
         Duration.between(recorded.begun(), Instant.now()).toNanos(),
         request.system().name(),
         null,
-        scenario.cluster().kind().word(),
-        request.links().word(),
+        scenario.cluster().kind().label(),
+        request.links().label(),
         scenario.cluster().options().deviation().orElse(null),
         scenario.cluster().nodeNames(),
         "clients of a test",
@@ -85,10 +85,10 @@ record ClusterReport(
         null,
         null,
         new RunSummary.HarnessHealth(0, 0, 0),
-        request.again(),
-        ShellCommand.of(List.of("check", ShellCommand.portable(directory.historyNdjson()))),
+        request.reproduceCommands(),
+        ShellCommand.of(List.of("check", ShellCommand.portablePath(directory.historyNdjson()))),
         faults,
-        new WallReading(recorded.begun(), 0),
+        new WallClockAnchor(recorded.begun(), 0),
         null);
   }
 }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class Faultline {
 
   /** The system property that overrides the directory in which runs are stored. */
-  private static final String RUNS = "faultline.runs";
+  private static final String RUNS_PROPERTY = "faultline.runs";
 
   private Faultline() {}
 
@@ -54,7 +54,7 @@ public final class Faultline {
    */
   public static Report run(Consumer<ScenarioBuilder> scenario) {
     ScenarioBuilder builder = configure(scenario);
-    return run(builder, builder.given().text(Scenario.SEED).isEmpty(), seed -> List.of());
+    return run(builder, builder.explicitOptions().text(Scenario.SEED).isEmpty(), seed -> List.of());
   }
 
   /**
@@ -81,30 +81,32 @@ public final class Faultline {
   /**
    * Executes a run.
    *
-   * @param mayReplace whether an inconclusive run is replaced by one with another seed
+   * @param retriesInconclusive whether an inconclusive run is replaced by one with another seed
    * @param reproduceCommands returns the commands that reproduce a seed, best first; none if only
    *     the stored run can reproduce it
    */
   static Report run(
-      ScenarioBuilder builder, boolean mayReplace, Function<Seed, List<String>> reproduceCommands) {
+      ScenarioBuilder builder,
+      boolean retriesInconclusive,
+      Function<Seed, List<String>> reproduceCommands) {
     List<String> replaced = new ArrayList<>();
     while (true) {
       Scenario scenario = builder.build();
       RunReport report =
-          execute(builder.given(), scenario, reproduceCommands.apply(scenario.seed()));
+          execute(builder.explicitOptions(), scenario, reproduceCommands.apply(scenario.seed()));
       Optional<Seed> next =
-          RunSeries.replacement(scenario.seed(), report.exitCode(), replaced.size());
-      if (!mayReplace || next.isEmpty()) {
+          RunSeries.replacementSeed(scenario.seed(), report.exitCode(), replaced.size());
+      if (!retriesInconclusive || next.isEmpty()) {
         return new Report(
             replaced.isEmpty()
                 ? report
-                : report.with(
+                : report.withWarning(
                     "series",
                     NumberText.count(replaced.size(), "inconclusive run")
                         + " got another seed; the first: "
                         + replaced.getFirst()));
       }
-      replaced.add(report.finished().sentence());
+      replaced.add(report.finished().headline());
       builder.seed(next.get().toString());
     }
   }
@@ -114,7 +116,9 @@ public final class Faultline {
     try (RunSetup setup = RunSetup.of(scenario, runs(), reproduceCommands)) {
       List<String> warnings = IgnoredOptions.check(given, setup.request());
       RunReport report = await(new Run(setup.request(), RunListener.SILENT));
-      return warnings.isEmpty() ? report : report.with("options", String.join("; ", warnings));
+      return warnings.isEmpty()
+          ? report
+          : report.withWarning("options", String.join("; ", warnings));
     } catch (UserError e) {
       throw unchecked(e);
     }
@@ -167,7 +171,7 @@ public final class Faultline {
    * clean} deletes.
    */
   static Path runs() {
-    String property = System.getProperty(RUNS, "");
+    String property = System.getProperty(RUNS_PROPERTY, "");
     if (!property.isBlank()) {
       return Path.of(property);
     }

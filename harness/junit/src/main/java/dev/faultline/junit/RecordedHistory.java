@@ -67,7 +67,7 @@ public final class RecordedHistory {
 
   private int processes;
   private final List<CheckResult> results = new ArrayList<>();
-  private final Client anywhere = new Client(null);
+  private final Client defaultClient = new Client(null);
 
   /** Appended to every assertion failure message. */
   private volatile String footer = "";
@@ -91,7 +91,7 @@ public final class RecordedHistory {
    */
   public <T> Optional<T> call(
       String f, @Nullable String key, @Nullable Object argument, Callable<T> action) {
-    return anywhere.call(f, key, argument, action);
+    return defaultClient.call(f, key, argument, action);
   }
 
   /**
@@ -101,7 +101,7 @@ public final class RecordedHistory {
    * @return true if the action returned normally, and so took effect
    */
   public boolean run(String f, @Nullable String key, @Nullable Object argument, Action action) {
-    return anywhere.run(f, key, argument, action);
+    return defaultClient.run(f, key, argument, action);
   }
 
   /**
@@ -111,7 +111,7 @@ public final class RecordedHistory {
    * @throws IllegalArgumentException if {@code argument} has a type that a history cannot store
    */
   public Call invoke(String f, @Nullable String key, @Nullable Object argument) {
-    return anywhere.invoke(f, key, argument);
+    return defaultClient.invoke(f, key, argument);
   }
 
   /**
@@ -165,11 +165,12 @@ public final class RecordedHistory {
       Json value = JsonValues.of(argument);
       long thread = Thread.currentThread().threadId();
       synchronized (RecordedHistory.this) {
-        Integer waiting = idle.computeIfAbsent(thread, unused -> new ArrayDeque<>()).pollFirst();
-        int process = waiting == null ? processes++ : waiting;
-        Event invoked = new Event(0, process, EventType.INVOKE, f, key, value, node, null, null);
-        add(invoked);
-        return new Call(invoked, thread);
+        Integer idleProcess =
+            idle.computeIfAbsent(thread, unused -> new ArrayDeque<>()).pollFirst();
+        int process = idleProcess == null ? processes++ : idleProcess;
+        Event invocation = new Event(0, process, EventType.INVOKE, f, key, value, node, null, null);
+        add(invocation);
+        return new Call(invocation, thread);
       }
     }
   }
@@ -177,31 +178,31 @@ public final class RecordedHistory {
   /** A pending operation. Complete it by calling exactly one of its methods, once. */
   public final class Call {
 
-    private final Event invoked;
+    private final Event invocation;
     private final long thread;
     private boolean over;
 
-    private Call(Event invoked, long thread) {
-      this.invoked = invoked;
+    private Call(Event invocation, long thread) {
+      this.invocation = invocation;
       this.thread = thread;
     }
 
     /** Records that the operation succeeded without a result. */
     public void ok() {
-      complete(invoked.ok(invoked.value()));
+      complete(invocation.ok(invocation.value()));
     }
 
     /** Records that the operation succeeded with {@code result}, such as the value read. */
     public void ok(@Nullable Object result) {
-      complete(invoked.ok(JsonValues.of(result)));
+      complete(invocation.ok(JsonValues.of(result)));
     }
 
     /**
      * Records that the operation definitely did not take effect and never will. When in doubt, use
      * {@link #unknown}: a failed operation that did take effect is reported as a violation.
      */
-    public void failed(String why) {
-      complete(invoked.fail(new OperationError("failed", why, true)));
+    public void failed(String reason) {
+      complete(invocation.fail(new OperationError("failed", reason, true)));
     }
 
     /**
@@ -210,19 +211,20 @@ public final class RecordedHistory {
      */
     public void refused() {
       String code = OperationError.COMPARE_FAILED;
-      complete(invoked.fail(new OperationError(code, "it had another value", true)));
+      complete(invocation.fail(new OperationError(code, "it had another value", true)));
     }
 
     /**
-     * Records that the outcome is unknown because of {@code why}: the operation may have taken
+     * Records that the outcome is unknown because of {@code cause}: the operation may have taken
      * effect, or may still do so.
      */
-    public void unknown(Throwable why) {
-      if (why instanceof InterruptedException) {
+    public void unknown(Throwable cause) {
+      if (cause instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
-      String code = why.getClass().getSimpleName();
-      complete(invoked.info(new OperationError(code, String.valueOf(why.getMessage()), false)));
+      String code = cause.getClass().getSimpleName();
+      complete(
+          invocation.info(new OperationError(code, String.valueOf(cause.getMessage()), false)));
     }
 
     private void complete(Event completion) {
@@ -230,13 +232,13 @@ public final class RecordedHistory {
         if (over) {
           throw new IllegalStateException(
               "this "
-                  + invoked.f()
+                  + invocation.f()
                   + " was already completed; an operation can be completed only once");
         }
         over = true;
         add(completion);
         if (completion.type() != EventType.INFO) { // After INFO it may still be running.
-          idle.computeIfAbsent(thread, unused -> new ArrayDeque<>()).addFirst(invoked.process());
+          idle.computeIfAbsent(thread, unused -> new ArrayDeque<>()).addFirst(invocation.process());
         }
       }
     }
@@ -324,12 +326,12 @@ public final class RecordedHistory {
     return "";
   }
 
-  private AssertionError failure(String what) {
-    return new AssertionError(footer.isEmpty() ? what : what + "\n" + footer);
+  private AssertionError failure(String message) {
+    return new AssertionError(footer.isEmpty() ? message : message + "\n" + footer);
   }
 
   /** Sets the lines that are appended to every assertion failure message. */
-  void endMessagesWith(String lines) {
+  void setFailureFooter(String lines) {
     footer = lines;
   }
 }

@@ -65,7 +65,7 @@ public final class Report {
 
   /** Returns the seed from which the run's random choices derived. */
   public String seed() {
-    return run().about().scenario().seed().toString();
+    return run().metadata().scenario().seed().toString();
   }
 
   /** Returns the directory of the run: {@code report.html}, {@code history.ndjson}, logs. */

@@ -82,8 +82,8 @@ public final class ScenarioBuilder {
   }
 
   /** Sets the seed, such as {@code 0x2a}. The default is a new random seed. */
-  public ScenarioBuilder seed(String bits) {
-    return option("seed", bits);
+  public ScenarioBuilder seed(String seed) {
+    return option("seed", seed);
   }
 
   /**
@@ -93,8 +93,8 @@ public final class ScenarioBuilder {
    * @param value its value, as text
    */
   public ScenarioBuilder option(String key, String value) {
-    boolean isFile = key.equals(ClusterSettings.SYSTEM.word()) && SystemFile.isNamedBy(value);
-    options.put(Scenario.named(key), isFile ? find(value).toString() : value);
+    boolean isFile = key.equals(ClusterSettings.SYSTEM.word()) && SystemFile.isFilePath(value);
+    options.put(Scenario.keyNamed(key), isFile ? find(value).toString() : value);
     return this;
   }
 
@@ -124,14 +124,14 @@ public final class ScenarioBuilder {
    */
   Scenario build() {
     try {
-      return Scenario.resolve(given());
+      return Scenario.resolve(explicitOptions());
     } catch (UserError e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
   }
 
   /** Returns the options that were set, combined with those of the file. */
-  GivenOptions given() {
+  GivenOptions explicitOptions() {
     try {
       GivenOptions given = GivenOptions.ofOptions(options);
       return file == null ? given : GivenOptions.read(file).overlaidWith(given);

@@ -48,16 +48,16 @@ final class CheckBenchmark extends LabCommand {
 
   private static final String HEADER =
       "  ops procs object                    info made  verdict read ms   check  CPU ms    MB B/op";
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final int WARM_UP_BELOW = 200_000;
-  private static final double NOWHERE = -1;
-  private static final double MIDDLE = 0.5;
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int MAX_WARM_UP_OPERATIONS = 200_000;
+  private static final double NO_VIOLATION = -1;
+  private static final double VIOLATION_IN_MIDDLE = 0.5;
 
   /**
    * Maximum operations in a set history, whose size is quadratic because reads return the whole
    * set.
    */
-  private static final int MAX_OF_A_SET = 1_000_000;
+  private static final int MAX_SET_OPERATIONS = 1_000_000;
 
   @Parameters(
       paramLabel = "FILE",
@@ -80,50 +80,52 @@ final class CheckBenchmark extends LabCommand {
   public Integer call() throws IOException {
     require(rounds > 0, "at least one round is required");
     if (files.isEmpty()) {
-      generated();
+      benchmarkGenerated();
     } else {
-      recorded();
+      benchmarkFiles();
     }
     return 0;
   }
 
-  private void generated() throws IOException {
+  private void benchmarkGenerated() throws IOException {
     out().printf(Locale.ROOT, "seed %d, heap %,d MB%n", seed, heapBytes() >> 20);
     out().println(HEADER);
     for (int operations = 10_000; operations <= 10_000_000; operations *= 10) {
-      registers(operations, 10, 1, 0, 0.01, NOWHERE);
-      registers(operations, 10, Math.max(1, operations / 1_000), 0, 0.01, NOWHERE);
+      measureRegisters(operations, 10, 1, 0, 0.01, NO_VIOLATION);
+      measureRegisters(operations, 10, Math.max(1, operations / 1_000), 0, 0.01, NO_VIOLATION);
     }
     for (int operations = 10_000; operations <= 1_000_000; operations *= 10) {
-      registers(operations, 10, 1, 0, 0.01, MIDDLE);
-      registers(operations, 10, 1, 5, 0.01, NOWHERE);
-      registers(operations, 10, 1, 5, 0.01, MIDDLE);
+      measureRegisters(operations, 10, 1, 0, 0.01, VIOLATION_IN_MIDDLE);
+      measureRegisters(operations, 10, 1, 5, 0.01, NO_VIOLATION);
+      measureRegisters(operations, 10, 1, 5, 0.01, VIOLATION_IN_MIDDLE);
     }
-    for (double infos : new double[] {0, 0.01}) {
-      registers(100_000, 50, 1, 5, infos, NOWHERE);
-      registers(100_000, 50, 1, 5, infos, MIDDLE);
+    for (double infoFraction : new double[] {0, 0.01}) {
+      measureRegisters(100_000, 50, 1, 5, infoFraction, NO_VIOLATION);
+      measureRegisters(100_000, 50, 1, 5, infoFraction, VIOLATION_IN_MIDDLE);
     }
-    for (double wrongAt : new double[] {NOWHERE, MIDDLE}) {
+    for (double violationAt : new double[] {NO_VIOLATION, VIOLATION_IN_MIDDLE}) {
       for (int operations = 100_000; operations <= maxOperations; operations *= 10) {
-        measure("queue", "queue", new Settings(Queue::new, operations, 16, 0.01, wrongAt, seed));
+        measure(
+            "queue", "queue", new Settings(Queue::new, operations, 16, 0.01, violationAt, seed));
       }
     }
-    for (double wrongAt : new double[] {NOWHERE, MIDDLE}) {
-      for (int operations = 100_000; operations <= MAX_OF_A_SET; operations *= 10) {
-        measure("set", "set", new Settings(GrowingSet::new, operations, 16, 0.01, wrongAt, seed));
+    for (double violationAt : new double[] {NO_VIOLATION, VIOLATION_IN_MIDDLE}) {
+      for (int operations = 100_000; operations <= MAX_SET_OPERATIONS; operations *= 10) {
+        measure(
+            "set", "set", new Settings(GrowingSet::new, operations, 16, 0.01, violationAt, seed));
       }
     }
   }
 
-  private void registers(
-      int operations, int processes, int keys, int values, double infos, double staleAt)
+  private void measureRegisters(
+      int operations, int processes, int keys, int values, double infoFraction, double staleAt)
       throws IOException {
     measure(
         "cas-register",
         (keys == 1 ? "register" : keys + " registers")
             + (values == 0 ? "" : " of 0-" + (values - 1)),
         new Settings(
-            () -> new Registers(keys, values), operations, processes, infos, staleAt, seed));
+            () -> new Registers(keys, values), operations, processes, infoFraction, staleAt, seed));
   }
 
   private void measure(String model, String object, Settings settings) throws IOException {
@@ -133,7 +135,7 @@ final class CheckBenchmark extends LabCommand {
     Path file = Files.createTempFile("faultline-bench", ".ndjson");
     try {
       int unusedEvents = ObjectHistories.write(settings, file);
-      if (settings.operations() < WARM_UP_BELOW) {
+      if (settings.operations() < MAX_WARM_UP_OPERATIONS) {
         CheckResult unused = check(model, HistoryReader.read(file));
       }
       long bytesBefore = usedBytes();
@@ -147,11 +149,11 @@ final class CheckBenchmark extends LabCommand {
           .printf(
               Locale.ROOT,
               "%5s %5d %-24s %4.1f%% %-5s %-7s %,7d %,7d %,7d %,5d %4d%n",
-              rounded(settings.operations()),
+              abbreviate(settings.operations()),
               settings.processes(),
               object,
-              settings.infos() * 100,
-              settings.wrongAt() >= 0 ? "wrong" : "valid",
+              settings.infoFraction() * 100,
+              settings.violationAt() >= 0 ? "wrong" : "valid",
               result.verdict().word(),
               readNanos / 1_000_000,
               result.elapsedNanos() / 1_000_000,
@@ -164,7 +166,7 @@ final class CheckBenchmark extends LabCommand {
   }
 
   private static CheckResult check(String model, History history) {
-    return checker(model).check(history, new Budget(PATIENCE, heapBytes() / 2));
+    return checker(model).check(history, new Budget(TIMEOUT, heapBytes() / 2));
   }
 
   private static LinearizabilityChecker checker(String model) {
@@ -172,7 +174,7 @@ final class CheckBenchmark extends LabCommand {
   }
 
   /** Formats {@code count}, which is always a power of ten, in at most four characters. */
-  private static String rounded(int count) {
+  private static String abbreviate(int count) {
     return count >= 1_000_000 ? count / 1_000_000 + "M" : count / 1_000 + "k";
   }
 
@@ -195,7 +197,7 @@ final class CheckBenchmark extends LabCommand {
    * Measures the time to check the given files, both cold and with a warm JVM. Every round checks
    * all of them. Explaining violations is included, but reading is not.
    */
-  private void recorded() throws IOException {
+  private void benchmarkFiles() throws IOException {
     List<History> histories = new ArrayList<>();
     for (Path file : files) {
       histories.add(HistoryImport.read(file, Optional.empty()));
@@ -204,31 +206,31 @@ final class CheckBenchmark extends LabCommand {
         histories.stream().mapToLong(history -> OutcomeCounts.of(history).total()).sum();
     out().printf(Locale.ROOT, "%d files, %,d operations%n", files.size(), operations);
     long[][] nanosOfFile = new long[files.size()][rounds];
-    long[] nanosTogether = new long[rounds];
+    long[] totalNanos = new long[rounds];
     for (int round = 0; round < rounds; round++) {
       for (int file = 0; file < nanosOfFile.length; file++) {
         long nanos = check(histories.get(file));
         nanosOfFile[file][round] = nanos;
-        nanosTogether[round] += nanos;
+        totalNanos[round] += nanos;
       }
     }
     out()
         .printf(
             Locale.ROOT,
             "checked in %.1f ms at first, in %.2f ms when warm (median of rounds %d to %d)%n",
-            millis(nanosTogether[0]),
-            millis(warm(nanosTogether)),
+            millis(totalNanos[0]),
+            millis(warmMedian(totalNanos)),
             rounds / 2 + 1,
             rounds);
     int slowest =
         IntStream.range(0, nanosOfFile.length)
-            .reduce((a, b) -> warm(nanosOfFile[a]) >= warm(nanosOfFile[b]) ? a : b)
+            .reduce((a, b) -> warmMedian(nanosOfFile[a]) >= warmMedian(nanosOfFile[b]) ? a : b)
             .orElseThrow();
     out()
         .printf(
             Locale.ROOT,
             "%.3f ms of it for the slowest, %s%n",
-            millis(warm(nanosOfFile[slowest])),
+            millis(warmMedian(nanosOfFile[slowest])),
             files.get(slowest));
   }
 
@@ -240,10 +242,10 @@ final class CheckBenchmark extends LabCommand {
    * Returns the median of the second half of the rounds, by which time the hot code is
    * JIT-compiled.
    */
-  private static long warm(long[] nanos) {
-    long[] late = Arrays.copyOfRange(nanos, nanos.length / 2, nanos.length);
-    Arrays.sort(late);
-    return late[late.length / 2];
+  private static long warmMedian(long[] nanos) {
+    long[] secondHalf = Arrays.copyOfRange(nanos, nanos.length / 2, nanos.length);
+    Arrays.sort(secondHalf);
+    return secondHalf[secondHalf.length / 2];
   }
 
   private static double millis(long nanos) {

@@ -37,7 +37,7 @@ final class CommandBenchmark extends LabCommand {
       split = " ",
       paramLabel = "COMMAND",
       description = "the other tool with its options; FILE is appended")
-  List<String> other = List.of();
+  List<String> baselineCommand = List.of();
 
   @Option(names = "--consistency-model", description = "passed to 'check'")
   @Nullable String model;
@@ -65,14 +65,14 @@ final class CommandBenchmark extends LabCommand {
       check.addAll(List.of("--consistency-model", model));
     }
     for (Path file : files) {
-      List<Usage> ours = new ArrayList<>();
-      List<Usage> theirs = new ArrayList<>();
+      List<Usage> faultlineRuns = new ArrayList<>();
+      List<Usage> baselineRuns = new ArrayList<>();
       for (int round = 0; round < rounds; round++) {
-        ours.add(measure(check, file.toString()));
-        theirs.add(measure(other, file.toString()));
+        faultlineRuns.add(measure(check, file.toString()));
+        baselineRuns.add(measure(baselineCommand, file.toString()));
       }
-      Usage faultline = median(ours);
-      Usage baseline = median(theirs);
+      Usage faultline = median(faultlineRuns);
+      Usage baseline = median(baselineRuns);
       out()
           .printf(
               Locale.ROOT,
@@ -87,10 +87,10 @@ final class CommandBenchmark extends LabCommand {
   }
 
   private static Usage measure(List<String> command, String argument) throws IOException {
-    List<String> words = new ArrayList<>(List.of("time", "-f", "\\n%e %U %S %M"));
-    words.addAll(command);
-    words.add(argument);
-    ExternalCommand.Result result = new ExternalCommand(words, TIMEOUT).run();
+    List<String> arguments = new ArrayList<>(List.of("time", "-f", "\\n%e %U %S %M"));
+    arguments.addAll(command);
+    arguments.add(argument);
+    ExternalCommand.Result result = new ExternalCommand(arguments, TIMEOUT).run();
     if (result.exitCode() != 0) {
       throw new IOException(command.getFirst() + " failed on " + argument + ": " + result.output());
     }
@@ -108,7 +108,7 @@ final class CommandBenchmark extends LabCommand {
         median(runs, Usage::megabytes));
   }
 
-  private static double median(List<Usage> runs, ToDoubleFunction<Usage> figure) {
-    return runs.stream().mapToDouble(figure).sorted().toArray()[runs.size() / 2];
+  private static double median(List<Usage> runs, ToDoubleFunction<Usage> metric) {
+    return runs.stream().mapToDouble(metric).sorted().toArray()[runs.size() / 2];
   }
 }

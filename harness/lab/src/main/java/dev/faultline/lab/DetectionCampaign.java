@@ -15,7 +15,7 @@ import dev.faultline.results.ExitCode;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.RunOutcome;
 import dev.faultline.results.text.MarkdownDocument;
 import dev.faultline.results.text.NumberText;
@@ -46,12 +46,12 @@ import picocli.CommandLine.Parameters;
       "Measure how often runs detect each injected bug of the bundled server.",
       "The runs use default options, so the table shows what a first run would find."
     })
-final class DetectionCampaign extends Evidence {
+final class DetectionCampaign extends EvidenceCampaign {
 
   private static final List<String> COLUMNS = List.of("deviation", "caught", "detected after");
 
   /** The fraction of runs that must detect a bug for it to count as caught. */
-  private static final double CAUGHT_SHARE = 0.8;
+  private static final double MIN_DETECTION_RATE = 0.8;
 
   /**
    * A bug that only simulation can trigger: a node must vote, crash, restart and vote again within
@@ -60,7 +60,7 @@ final class DetectionCampaign extends Evidence {
   private static final String SIMULATED_ONLY = "forget-vote";
 
   @Parameters(arity = "0..*", paramLabel = "DEVIATION", description = "test only these deviations")
-  List<String> only = List.of();
+  List<String> selectedBugs = List.of();
 
   @Option(names = "--seeds", description = "runs per deviation. Default: 5")
   int seeds = 5;
@@ -99,22 +99,23 @@ final class DetectionCampaign extends Evidence {
     require(
         cluster == ClusterKind.PROCESS || cluster == ClusterKind.SIMULATED,
         "--cluster must be process or simulated for this command");
-    require(atOnce > 0, "--at-once must be at least 1, not " + atOnce);
+    require(parallelism > 0, "--at-once must be at least 1, not " + parallelism);
     if (cluster == ClusterKind.SIMULATED) {
-      return new SimulatedDetection(seeds, maxRuns, Seed.parse(seed), atOnce)
-          .run(out(), only.isEmpty() ? bugs() : only, Optional.ofNullable(rates))
+      return new SimulatedDetection(seeds, maxRuns, Seed.parse(seed), parallelism)
+          .run(out(), selectedBugs.isEmpty() ? bugs() : selectedBugs, Optional.ofNullable(rates))
           .status();
     }
-    SequencedMap<String, Path> trials = trials();
+    SequencedMap<String, Path> scenariosByBug = scenariosByBug();
     List<String> rows = new ArrayList<>();
     int found = 0;
-    for (Map.Entry<String, Path> trial : trials.entrySet()) {
-      int status = campaign(trial.getValue(), seeds, "--deviation=" + trial.getKey());
+    for (Map.Entry<String, Path> trial : scenariosByBug.entrySet()) {
+      int status = runCampaign(trial.getValue(), seeds, "--deviation=" + trial.getKey());
       if (ExitCode.ofStatus(status) == ExitCode.INTERRUPTED) {
         return status;
       }
-      List<FinishedRun> caught = caught(CampaignDirectory.open(out.resolve(RunDirectory.LATEST)));
-      found += caught.size() >= CAUGHT_SHARE * seeds ? 1 : 0;
+      List<FinishedRun> caught =
+          detectingRuns(CampaignDirectory.open(out.resolve(RunDirectory.LATEST)));
+      found += caught.size() >= MIN_DETECTION_RATE * seeds ? 1 : 0;
       LongSummaryStatistics nanos =
           caught.stream().flatMapToLong(run -> nanosToDetection(run).stream()).summaryStatistics();
       rows.add(
@@ -130,8 +131,8 @@ final class DetectionCampaign extends Evidence {
     }
     out().print("\n" + MarkdownDocument.tableOf(COLUMNS, List.of()) + String.join("", rows));
     out().println(SIMULATED_ONLY + " cannot be detected with processes, which restart too slowly");
-    out().println(found + " of " + trials.size() + " bugs caught in four of five runs");
-    return (found == trials.size() ? ExitCode.VALID : ExitCode.INVALID).status();
+    out().println(found + " of " + scenariosByBug.size() + " bugs caught in four of five runs");
+    return (found == scenariosByBug.size() ? ExitCode.VALID : ExitCode.INVALID).status();
   }
 
   /** Returns the names of the bundled server's injectable bugs. */
@@ -140,7 +141,7 @@ final class DetectionCampaign extends Evidence {
   }
 
   /** Returns the bugs to test, each with the scenario file that should expose it. */
-  private SequencedMap<String, Path> trials() throws IOException {
+  private SequencedMap<String, Path> scenariosByBug() throws IOException {
     SequencedMap<String, Path> all = new TreeMap<>();
     if (scenarios == null) {
       bugs().forEach(bug -> all.put(bug, scenario("default-options.yaml")));
@@ -149,20 +150,23 @@ final class DetectionCampaign extends Evidence {
         files.forEach(file -> all.put(MoreFiles.getNameWithoutExtension(file), file));
       }
     }
-    for (String name : only) {
+    for (String name : selectedBugs) {
       if (!all.containsKey(name)) {
-        throw new UserError(name, "unknown deviation" + NearestName.choice(name, all.keySet()));
+        throw new UserError(
+            name, "unknown deviation" + NearestName.hintWithChoices(name, all.keySet()));
       }
     }
-    all.keySet().removeIf(bug -> only.isEmpty() ? bug.equals(SIMULATED_ONLY) : !only.contains(bug));
+    all.keySet()
+        .removeIf(bug ->
+            selectedBugs.isEmpty() ? bug.equals(SIMULATED_ONLY) : !selectedBugs.contains(bug));
     return all;
   }
 
-  private static List<FinishedRun> caught(Kept kept) throws IOException {
+  private static List<FinishedRun> detectingRuns(StoredCampaign stored) throws IOException {
     List<FinishedRun> caught = new ArrayList<>();
-    for (RunOutcome outcome : kept.campaign().outcomes()) {
-      if (outcome.broken() && outcome.directory() != null) {
-        Path run = kept.directory().path().resolve(outcome.directory());
+    for (RunOutcome outcome : stored.campaign().outcomes()) {
+      if (outcome.failed() && outcome.directory() != null) {
+        Path run = stored.directory().path().resolve(outcome.directory());
         FinishedRun.read(new RunDirectory(run)).ifPresent(caught::add);
       }
     }
@@ -179,12 +183,12 @@ final class DetectionCampaign extends Evidence {
     while (start < history.size() && history.process(start) != Event.NEMESIS) {
       start++;
     }
-    long beganNanos = start == history.size() ? 0 : history.timeNanos(start);
+    long startNanos = start == history.size() ? 0 : history.timeNanos(start);
     return run.results().stream()
         .filter(result -> result.verdict() instanceof Verdict.Invalid)
         .flatMap(result -> result.findings().stream())
         .filter(finding -> !finding.events().isEmpty())
-        .mapToLong(finding -> history.timeNanos(finding.events().getLast()) - beganNanos)
+        .mapToLong(finding -> history.timeNanos(finding.events().getLast()) - startNanos)
         .min();
   }
 }

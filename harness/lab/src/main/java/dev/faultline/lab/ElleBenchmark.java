@@ -36,7 +36,7 @@ final class ElleBenchmark extends LabCommand {
 
   private static final long SEED = 0x656c6c65L;
   private static final int PROCESSES = 20;
-  private static final double LOST_ANSWERS = 0.005;
+  private static final double LOST_RESPONSE_FRACTION = 0.005;
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double BYTES_PER_MB = 1 << 20;
 
@@ -81,7 +81,7 @@ final class ElleBenchmark extends LabCommand {
             () -> new Transactions(workload, isolation, blindWrites, transactions / 2),
             transactions,
             PROCESSES,
-            LOST_ANSWERS,
+            LOST_RESPONSE_FRACTION,
             -1,
             SEED);
     Path file = Files.createTempFile("faultline-transactions", ".ndjson");
@@ -98,7 +98,7 @@ final class ElleBenchmark extends LabCommand {
       for (ConsistencyModel model : chosen) {
         out().println(model.word());
         for (int round = 0; round < rounds; round++) {
-          round(file, new TransactionChecker(workload, TransactionOptions.of(model)));
+          measureRound(file, new TransactionChecker(workload, TransactionOptions.of(model)));
         }
       }
     } finally {
@@ -112,17 +112,17 @@ final class ElleBenchmark extends LabCommand {
         .orElseThrow(() -> new UserError("--consistency-model", "there is no model " + name));
   }
 
-  private void round(Path file, TransactionChecker checker) throws IOException {
+  private void measureRound(Path file, TransactionChecker checker) throws IOException {
     Budget budget = new Budget(Duration.ofMinutes(10), Budget.standard().memoryBytes());
-    long lines = CheckBenchmark.cpuNanos();
+    long readStartNanos = CheckBenchmark.cpuNanos();
     readLines(file);
-    long baseline = CheckBenchmark.cpuNanos() - lines;
+    long baseline = CheckBenchmark.cpuNanos() - readStartNanos;
     heapPools().forEach(MemoryPoolMXBean::resetPeakUsage);
-    long wall = System.nanoTime();
-    long cpu = CheckBenchmark.cpuNanos();
+    long wallStartNanos = System.nanoTime();
+    long cpuStartNanos = CheckBenchmark.cpuNanos();
     CheckResult result = checker.check(file, budget);
-    double cpuSeconds = (CheckBenchmark.cpuNanos() - cpu) / NANOS_PER_SECOND;
-    double wallSeconds = (System.nanoTime() - wall) / NANOS_PER_SECOND;
+    double cpuSeconds = (CheckBenchmark.cpuNanos() - cpuStartNanos) / NANOS_PER_SECOND;
+    double wallSeconds = (System.nanoTime() - wallStartNanos) / NANOS_PER_SECOND;
     out()
         .printf(
             Locale.ROOT,

@@ -3,8 +3,8 @@ package dev.faultline.lab;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.run.InteractiveCluster;
 import dev.faultline.harness.run.RunSetup;
-import dev.faultline.harness.run.StandingCluster;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -59,12 +59,12 @@ final class EnduranceBenchmark extends LabCommand {
       names = "--every",
       paramLabel = "SECONDS",
       description = "seconds between lines of output. Default: 60")
-  int every = 60;
+  int intervalSeconds = 60;
 
   @Override
   public Integer call() throws IOException, EnvironmentException, InterruptedException {
     require(
-        minutes > 0 && every > 0,
+        minutes > 0 && intervalSeconds > 0,
         "the duration must be at least one minute, and the interval at least one second");
     Scenario scenario =
         Scenario.resolve(
@@ -76,31 +76,31 @@ final class EnduranceBenchmark extends LabCommand {
                 .with(ClusterSettings.LINKS, "direct")
                 .with(FaultSettings.FAULTS, "none"));
     Path runs = Files.createTempDirectory("faultline-bench");
-    try (RunSetup prepared = RunSetup.ofCluster(scenario, runs, List.of());
-        StandingCluster cluster = StandingCluster.start(prepared.request(), unused -> {});
-        ClientFactory clients = prepared.request().system().clients(cluster.addresses(), TIMEOUT)) {
+    try (RunSetup setup = RunSetup.ofCluster(scenario, runs, List.of());
+        InteractiveCluster cluster = InteractiveCluster.start(setup.request(), unused -> {});
+        ClientFactory clients = setup.request().system().clients(cluster.addresses(), TIMEOUT)) {
       out().printf("%d nodes; each column shows the maximum over all nodes%n%n", NODES);
       out().println("minutes  answers/s  heap in use  memory  descriptors  files     data");
-      int visits = 0;
-      for (int look = 1; look <= Math.ceilDiv(minutes * 60, every); look++) {
+      int sessions = 0;
+      for (int sample = 1; sample <= Math.ceilDiv(minutes * 60, intervalSeconds); sample++) {
         long start = System.nanoTime();
-        int answers = 0;
-        while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(every)) {
-          answers += visit(clients, cluster.nodes().get(visits % NODES), visits++);
+        int successes = 0;
+        while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(intervalSeconds)) {
+          successes += runClientSession(clients, cluster.nodes().get(sessions % NODES), sessions++);
           Thread.sleep(PAUSE);
         }
-        Use use = use(cluster);
+        ResourceUsage usage = peakUsage(cluster);
         out()
             .printf(
                 Locale.ROOT,
                 "%7.1f %10.0f %9.1f MB %4.0f MB %12d %6d %5.1f MB%n",
-                look * every / 60.0,
-                answers * 1e9 / (System.nanoTime() - start),
-                use.heapBytes() / 1e6,
-                use.memoryBytes() / 1e6,
-                use.descriptors(),
-                use.files(),
-                use.dataBytes() / 1e6);
+                sample * intervalSeconds / 60.0,
+                successes * 1e9 / (System.nanoTime() - start),
+                usage.heapBytes() / 1e6,
+                usage.memoryBytes() / 1e6,
+                usage.descriptors(),
+                usage.files(),
+                usage.dataBytes() / 1e6);
         if (!cluster.exits().isEmpty()) {
           throw new IllegalStateException("nodes exited unexpectedly: " + cluster.exits());
         }
@@ -117,28 +117,29 @@ final class EnduranceBenchmark extends LabCommand {
    *
    * @return the number of operations that succeeded
    */
-  private static int visit(ClientFactory clients, String node, int number) {
+  private static int runClientSession(ClientFactory clients, String node, int number) {
     Client client = clients.open(node).toCompletableFuture().join();
     try {
-      int answers = 0;
+      int successes = 0;
       long revision = 0;
       for (int i = 0; i < WRITES; i++) {
         String key = "k" + (number * WRITES + i) % KEYS;
         Outcome written = invoke(client, new Operation.Write(key, number));
         revision = Math.max(revision, RevisionOperation.revision(written));
-        answers += count(written) + count(invoke(client, new Operation.Read(key)));
+        successes += countIfOk(written) + countIfOk(invoke(client, new Operation.Read(key)));
       }
       String instance = "instance" + number;
-      Outcome known = invoke(client, new RevisionOperation.Register(instance, number, TTL_SECONDS));
-      answers += count(known);
+      Outcome registered =
+          invoke(client, new RevisionOperation.Register(instance, number, TTL_SECONDS));
+      successes += countIfOk(registered);
       if (revision > 0) {
-        answers += count(invoke(client, new Follow("k", revision, true, 1, TIMEOUT, true)));
+        successes += countIfOk(invoke(client, new Follow("k", revision, true, 1, TIMEOUT, true)));
       }
-      long lease = RevisionOperation.metaLong(known, RevisionOperation.LEASE);
+      long lease = RevisionOperation.metaLong(registered, RevisionOperation.LEASE);
       if (number % 2 == 0 && lease != 0) {
-        answers += count(invoke(client, new RevisionOperation.Leave(instance, lease)));
+        successes += countIfOk(invoke(client, new RevisionOperation.Leave(instance, lease)));
       }
-      return answers;
+      return successes;
     } finally {
       client.close().toCompletableFuture().join();
     }
@@ -148,7 +149,7 @@ final class EnduranceBenchmark extends LabCommand {
     return client.invoke(operation).toCompletableFuture().join();
   }
 
-  private static int count(Outcome outcome) {
+  private static int countIfOk(Outcome outcome) {
     return outcome instanceof Outcome.Ok ? 1 : 0;
   }
 
@@ -156,14 +157,14 @@ final class EnduranceBenchmark extends LabCommand {
    * Returns the maximum resource usage over all nodes. A node is identified as the child process
    * whose command line contains its data directory.
    */
-  private static Use use(StandingCluster cluster) throws IOException {
-    Use peak = new Use(0, 0, 0, 0, 0);
+  private static ResourceUsage peakUsage(InteractiveCluster cluster) throws IOException {
+    ResourceUsage peak = new ResourceUsage(0, 0, 0, 0, 0);
     for (ProcessHandle child : ProcessHandle.current().children().toList()) {
-      String command = Files.readString(Use.files(child).resolve("cmdline"));
+      String command = Files.readString(ResourceUsage.files(child).resolve("cmdline"));
       for (String node : cluster.nodes()) {
         Path data = cluster.directory().path().resolve("data").resolve(node);
         if (command.contains(data + "\0")) {
-          peak = peak.max(Use.of(child, data));
+          peak = peak.max(ResourceUsage.of(child, data));
         }
       }
     }
@@ -171,10 +172,10 @@ final class EnduranceBenchmark extends LabCommand {
   }
 
   /** The resource usage of one node, or the maximum over several. */
-  private record Use(
+  private record ResourceUsage(
       long heapBytes, long memoryBytes, long descriptors, long files, long dataBytes) {
 
-    static Use of(ProcessHandle node, Path data) throws IOException {
+    static ResourceUsage of(ProcessHandle node, Path data) throws IOException {
       long descriptors = Objects.requireNonNull(files(node).resolve("fd").toFile().list()).length;
       long heapBytes = heapBytes(node);
       long memoryKib =
@@ -185,7 +186,7 @@ final class EnduranceBenchmark extends LabCommand {
       try (Stream<Path> tree = Files.walk(data)) {
         List<File> files = tree.map(Path::toFile).filter(File::isFile).toList();
         long dataBytes = files.stream().mapToLong(File::length).sum();
-        return new Use(heapBytes, memoryKib * 1024, descriptors, files.size(), dataBytes);
+        return new ResourceUsage(heapBytes, memoryKib * 1024, descriptors, files.size(), dataBytes);
       }
     }
 
@@ -210,8 +211,8 @@ final class EnduranceBenchmark extends LabCommand {
           .sum();
     }
 
-    Use max(Use other) {
-      return new Use(
+    ResourceUsage max(ResourceUsage other) {
+      return new ResourceUsage(
           Math.max(heapBytes, other.heapBytes),
           Math.max(memoryBytes, other.memoryBytes),
           Math.max(descriptors, other.descriptors),

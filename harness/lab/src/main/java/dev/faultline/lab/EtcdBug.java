@@ -11,21 +11,25 @@ import java.util.regex.Pattern;
  * A bug in the track record of etcd's robustness tests.
  *
  * @param name the number of its etcd issue
- * @param what its symptom
- * @param since for each release series that has the bug, the first release with it
- * @param fixed for each release series with a fix, the first release with it
- * @param kind matches the kinds of findings that are its symptom; empty if no checker tells it
- *     apart from other bugs
+ * @param symptom its symptom
+ * @param introducedIn for each release series that has the bug, the first release with it
+ * @param fixedIn for each release series with a fix, the first release with it
+ * @param kindPattern matches the kinds of findings that are its symptom; empty if no checker tells
+ *     it apart from other bugs
  */
 record EtcdBug(
-    String name, String what, List<String> since, List<String> fixed, Optional<Pattern> kind) {
+    String name,
+    String symptom,
+    List<String> introducedIn,
+    List<String> fixedIn,
+    Optional<Pattern> kindPattern) {
 
-  private static final String DATA = "harness/lab/etcd-bugs.yaml";
+  private static final String BUGS_FILE = "harness/lab/etcd-bugs.yaml";
 
   /** Returns all bugs in {@code etcd-bugs.yaml}, in file order. */
   static List<EtcdBug> all() throws IOException {
-    return YamlNode.read(PlantedBug.checkout().resolve(DATA))
-        .mapping(DATA, List.of())
+    return YamlNode.read(PlantedBug.checkout().resolve(BUGS_FILE))
+        .mapping(BUGS_FILE, List.of())
         .entries()
         .entrySet()
         .stream()
@@ -44,20 +48,20 @@ record EtcdBug(
   }
 
   /** Returns whether the release {@code version}, such as 3.4.23, has this bug. */
-  boolean isIn(String version) {
-    return since.stream().anyMatch(first -> isSameSeriesAndNotOlder(version, first))
-        && fixed.stream().noneMatch(first -> isSameSeriesAndNotOlder(version, first));
+  boolean affects(String version) {
+    return introducedIn.stream().anyMatch(first -> isSameSeriesAndNotOlder(version, first))
+        && fixedIn.stream().noneMatch(first -> isSameSeriesAndNotOlder(version, first));
   }
 
-  /** Returns whether a finding of the kind {@code found} is a symptom of this bug. */
-  boolean hasSymptom(String found) {
-    return kind.filter(pattern -> pattern.matcher(found).matches()).isPresent();
+  /** Returns whether a finding of the kind {@code findingKind} is a symptom of this bug. */
+  boolean hasSymptom(String findingKind) {
+    return kindPattern.filter(pattern -> pattern.matcher(findingKind).matches()).isPresent();
   }
 
   private static boolean isSameSeriesAndNotOlder(String version, String other) {
-    int[] mine = numbers(version);
-    int[] theirs = numbers(other);
-    return Arrays.equals(mine, 0, 2, theirs, 0, 2) && Arrays.compare(mine, theirs) >= 0;
+    int[] parts = numbers(version);
+    int[] otherParts = numbers(other);
+    return Arrays.equals(parts, 0, 2, otherParts, 0, 2) && Arrays.compare(parts, otherParts) >= 0;
   }
 
   private static int[] numbers(String version) {

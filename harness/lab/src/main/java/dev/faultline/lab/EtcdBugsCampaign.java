@@ -47,7 +47,7 @@ final class EtcdBugsCampaign extends LabCommand {
       paramLabel = "FILE",
       description =
           "a later etcd; a finding counts only if it is absent from a release with the fix")
-  @Nullable Path fixed;
+  @Nullable Path fixedProgram;
 
   @Option(
       names = "--fixed-runs",
@@ -76,7 +76,8 @@ final class EtcdBugsCampaign extends LabCommand {
     require(seconds > 0 && fixedRuns > 0, "--seconds and --fixed-runs must be at least 1");
     List<EtcdBug> bugs = EtcdBug.all();
     String version = version(program);
-    Optional<String> fixedVersion = fixed == null ? Optional.empty() : Optional.of(version(fixed));
+    Optional<String> fixedVersion =
+        fixedProgram == null ? Optional.empty() : Optional.of(version(fixedProgram));
     Path directory = Files.createDirectories(out.resolve(version));
     MeteredHunt hunt =
         MeteredHunt.run(
@@ -92,29 +93,29 @@ final class EtcdBugsCampaign extends LabCommand {
     for (EtcdBug bug : bugs) {
       Optional<HuntFinding> finding =
           hunt.violations().stream()
-              .filter(one -> bug.isIn(version) && bug.hasSymptom(one.kind()))
+              .filter(one -> bug.affects(version) && bug.hasSymptom(one.kind()))
               .findFirst();
-      List<String> row = new ArrayList<>(List.of(bug.name(), bug.what()));
+      List<String> row = new ArrayList<>(List.of(bug.name(), bug.symptom()));
       if (finding.isEmpty()) {
-        row.addAll(List.of(bug.isIn(version) ? "no" : "not in " + version, "", "", ""));
+        row.addAll(List.of(bug.affects(version) ? "no" : "not in " + version, "", "", ""));
       } else {
-        Control control =
-            fixedVersion.filter(later -> !bug.isIn(later)).isPresent()
-                ? control(finding.get(), directory)
-                : new Control(false, "not tested");
-        row.add(control.recurs() ? "no, another cause" : "yes");
+        FixedReleaseResult withFix =
+            fixedVersion.filter(later -> !bug.affects(later)).isPresent()
+                ? runOnFixedRelease(finding.get(), directory)
+                : new FixedReleaseResult(false, "not tested");
+        row.add(withFix.recurs() ? "no, another cause" : "yes");
         row.add(Long.toString(firstRun(finding.get())));
         row.add(
-            hunt.foundAfter().getOrDefault(finding.get().kind(), hunt.cpuTime()).toSeconds()
+            hunt.cpuTimeToFinding().getOrDefault(finding.get().kind(), hunt.cpuTime()).toSeconds()
                 + " s");
-        row.add(control.text());
-        found += control.recurs() ? 0 : 1;
-        unexplained.removeIf(one -> !control.recurs() && bug.hasSymptom(one.kind()));
+        row.add(withFix.text());
+        found += withFix.recurs() ? 0 : 1;
+        unexplained.removeIf(one -> !withFix.recurs() && bug.hasSymptom(one.kind()));
       }
       out().print(MarkdownDocument.row(row));
       out().flush();
     }
-    long present = bugs.stream().filter(bug -> bug.isIn(version)).count();
+    long present = bugs.stream().filter(bug -> bug.affects(version)).count();
     out()
         .printf(
             "%n%d of the %d bugs of etcd %s found in %d runs and %d s of processor time%n",
@@ -126,21 +127,21 @@ final class EtcdBugsCampaign extends LabCommand {
   }
 
   /** The result of running a finding's scenario on the fixed release. */
-  private record Control(boolean recurs, String text) {}
+  private record FixedReleaseResult(boolean recurs, String text) {}
 
-  private Control control(HuntFinding finding, Path directory)
+  private FixedReleaseResult runOnFixedRelease(HuntFinding finding, Path directory)
       throws IOException, InterruptedException {
-    List<String> words =
+    List<String> arguments =
         List.of(
             "confirm",
             String.valueOf(finding.kept()),
-            "--program=" + fixed,
+            "--program=" + fixedProgram,
             "--runs=" + fixedRuns,
             "--time-limit=1h",
             "--json");
-    Path controls = Files.createDirectories(directory.resolve("fixed"));
-    MeteredHunt.start(controls, Map.of(), words).waitFor();
-    Path output = MeteredHunt.output(controls, words);
+    Path fixedDirectory = Files.createDirectories(directory.resolve("fixed"));
+    MeteredHunt.start(fixedDirectory, Map.of(), arguments).waitFor();
+    Path output = MeteredHunt.output(fixedDirectory, arguments);
     String text = Files.readString(output);
     int json = text.indexOf("\n{"); // Progress lines come first.
     if (json < 0) {
@@ -149,7 +150,7 @@ final class EtcdBugsCampaign extends LabCommand {
     JsonNode result = new JsonMapper().readTree(text.substring(json));
     int before = result.at("/oldBuild/violations").path(finding.kind()).asInt(0);
     int after = result.at("/newBuild/violations").path(finding.kind()).asInt(0);
-    return new Control(
+    return new FixedReleaseResult(
         after > 0,
         "%d of %d, against %d of %d"
             .formatted(
@@ -169,9 +170,9 @@ final class EtcdBugsCampaign extends LabCommand {
     if (!Files.isExecutable(etcd)) {
       throw new UserError(etcd.toString(), "not an executable file");
     }
-    List<String> words = List.of(etcd.toAbsolutePath().toString(), "--version");
+    List<String> arguments = List.of(etcd.toAbsolutePath().toString(), "--version");
     Matcher version =
-        VERSION.matcher(new ExternalCommand(words, Duration.ofMinutes(1)).run().output());
+        VERSION.matcher(new ExternalCommand(arguments, Duration.ofMinutes(1)).run().output());
     if (!version.find()) {
       throw new UserError(etcd.toString(), "this program does not report an etcd version");
     }

@@ -18,10 +18,10 @@ abstract class LabCommand implements Callable<Integer> {
     return spec.commandLine().getOut();
   }
 
-  /** Reports a usage error with the message {@code what} unless {@code holds} is true. */
-  final void require(boolean holds, String what) {
-    if (!holds) {
-      throw new ParameterException(spec.commandLine(), what);
+  /** Reports a usage error with the message {@code message} unless {@code condition} is true. */
+  final void require(boolean condition, String message) {
+    if (!condition) {
+      throw new ParameterException(spec.commandLine(), message);
     }
   }
 }

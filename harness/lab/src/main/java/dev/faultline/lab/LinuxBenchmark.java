@@ -40,11 +40,11 @@ public final class LinuxBenchmark extends LabCommand {
 
   private static final String ALL_FAULTS =
       Arrays.stream(SimulatorFault.values())
-          .map(SimulatorFault::word)
+          .map(SimulatorFault::label)
           .collect(Collectors.joining(","));
 
   /** A client load: its label, its rate of operations and its duration. */
-  private record Load(String words, String rate, String duration) {}
+  private record Load(String label, String rate, String duration) {}
 
   private static final List<Load> LOADS =
       List.of(
@@ -67,19 +67,20 @@ public final class LinuxBenchmark extends LabCommand {
       names = "--beside",
       paramLabel = "COMMAND",
       description = "shell command whose CPU time is shown after each line, as a baseline")
-  String beside = "";
+  String baselineCommand = "";
 
   /**
    * Runs the benchmark in a child JVM that can simulate Linux programs, and returns its exit code.
    */
   @Override
   public Integer call() throws EnvironmentException, IOException {
-    List<String> words =
-        new ArrayList<>(List.of(system, Integer.toString(nodes), Integer.toString(runs), beside));
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(system, Integer.toString(nodes), Integer.toString(runs), baselineCommand));
     return new ProcessBuilder(
             PatchedJvm.find()
                 .orElseThrow()
-                .command(LinuxBenchmark.class.getName(), words, Compilers.BOTH))
+                .command(LinuxBenchmark.class.getName(), arguments, Compilers.BOTH))
         .inheritIO()
         .start()
         .onExit()
@@ -88,49 +89,50 @@ public final class LinuxBenchmark extends LabCommand {
   }
 
   /** The entry point of the child JVM. */
-  public static void main(String[] words) throws IOException, EnvironmentException {
+  public static void main(String[] arguments) throws IOException, EnvironmentException {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext log) {
       log.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR); // As in a hunt.
     }
     System.out.println(
         "load           virtual s  programs s  faultline s  times real time  ms an operation");
-    for (int run = 0; run < Integer.parseInt(words[2]); run++) {
+    for (int run = 0; run < Integer.parseInt(arguments[2]); run++) {
       for (Load load : LOADS) {
-        long before = programsNanos();
+        long before = childCpuNanos();
         Cost cost =
-            Cost.NONE.plus(
+            Cost.NONE.plusRun(
                 GivenOptions.NONE
-                    .with(ClusterSettings.SYSTEM, words[0])
-                    .with(ClusterSettings.NODES, words[1])
+                    .with(ClusterSettings.SYSTEM, arguments[0])
+                    .with(ClusterSettings.NODES, arguments[1])
                     .with(FaultSettings.FAULTS, "none")
                     .with(SimulatorFaultOptions.WITHOUT, ALL_FAULTS)
                     .with(LoadSettings.RATE, load.rate)
                     .with(LoadSettings.DURATION, load.duration));
-        double programs = (programsNanos() - before) / 1e9;
-        double all = programs + cost.cpuNanos() / 1e9;
+        double programSeconds = (childCpuNanos() - before) / 1e9;
+        double totalSeconds = programSeconds + cost.cpuNanos() / 1e9;
         System.out.printf(
             Locale.ROOT,
             "%-13s %10.1f %11.2f %12.2f %16.1f %16.2f",
-            load.words,
+            load.label,
             cost.virtualNanos() / 1e9,
-            programs,
-            all - programs,
-            cost.virtualNanos() / 1e9 / all,
-            1e3 * all / cost.operations());
-        System.out.println(words[3].isEmpty() ? "" : "   beside: " + besideSeconds(words[3]));
+            programSeconds,
+            totalSeconds - programSeconds,
+            cost.virtualNanos() / 1e9 / totalSeconds,
+            1e3 * totalSeconds / cost.operations());
+        System.out.println(
+            arguments[3].isEmpty() ? "" : "   beside: " + measureBaseline(arguments[3]));
       }
     }
     System.exit(0); // A system's client may have left threads running.
   }
 
-  private static String besideSeconds(String command) throws IOException {
-    long before = programsNanos();
+  private static String measureBaseline(String command) throws IOException {
+    long before = childCpuNanos();
     var unused = new ExternalCommand(List.of("sh", "-c", command), Duration.ofHours(1)).run();
-    return "%.2f s".formatted((programsNanos() - before) / 1e9);
+    return "%.2f s".formatted((childCpuNanos() - before) / 1e9);
   }
 
   /** Returns the total CPU time of this JVM's child processes that have exited. */
-  private static long programsNanos() {
+  private static long childCpuNanos() {
     return CpuTime.ofExitedChildren(ProcessHandle.current()).toNanos();
   }
 }

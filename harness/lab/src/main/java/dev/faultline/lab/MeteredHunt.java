@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
  * A finished hunt that ran as a separate process, with a limit on its CPU time.
  *
  * @param cpuTime the CPU time of the hunt and of the programs that it ran
- * @param foundAfter for each kind of finding, the CPU time at which the hunt first saved it
+ * @param cpuTimeToFinding for each kind of finding, the CPU time at which the hunt first saved it
  */
-record MeteredHunt(HuntRecord record, Duration cpuTime, Map<String, Duration> foundAfter) {
+record MeteredHunt(HuntRecord record, Duration cpuTime, Map<String, Duration> cpuTimeToFinding) {
 
   private static final long POLL_INTERVAL_MILLIS = 250;
 
@@ -30,37 +30,38 @@ record MeteredHunt(HuntRecord record, Duration cpuTime, Map<String, Duration> fo
   static MeteredHunt run(
       Path directory, Map<String, String> environment, Duration maxCpuTime, List<String> options)
       throws IOException, InterruptedException {
-    Path saved = directory.resolve("hunt.json");
+    Path huntFile = directory.resolve("hunt.json");
     Path regressions = directory.resolve("regressions.txt");
-    Files.deleteIfExists(saved);
+    Files.deleteIfExists(huntFile);
     Files.deleteIfExists(regressions); // Replaying earlier findings would defeat the measurement.
-    List<String> words = new ArrayList<>(List.of("hunt", "--threads=1"));
-    words.add("--regressions=" + regressions);
-    words.addAll(options);
-    Process hunt = start(directory, environment, words);
-    Duration taken = Duration.ZERO;
-    Map<String, Duration> foundAfter = new LinkedHashMap<>();
-    long readMillis = 0;
+    List<String> arguments = new ArrayList<>(List.of("hunt", "--threads=1"));
+    arguments.add("--regressions=" + regressions);
+    arguments.addAll(options);
+    Process hunt = start(directory, environment, arguments);
+    Duration cpuUsed = Duration.ZERO;
+    Map<String, Duration> cpuTimeToFinding = new LinkedHashMap<>();
+    long lastModifiedMillis = 0;
     for (boolean hasEnded = false; !hasEnded; ) {
       hasEnded = hunt.waitFor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-      Duration now = CpuTime.ofTree(hunt.toHandle());
-      taken = now.compareTo(taken) > 0 ? now : taken;
-      if (!hasEnded && taken.compareTo(maxCpuTime) >= 0) {
+      Duration sample = CpuTime.ofTree(hunt.toHandle());
+      cpuUsed = sample.compareTo(cpuUsed) > 0 ? sample : cpuUsed;
+      if (!hasEnded && cpuUsed.compareTo(maxCpuTime) >= 0) {
         hunt.destroy(); // On SIGTERM it saves its results so far.
         hunt.waitFor();
       }
-      if (Files.exists(saved) && Files.getLastModifiedTime(saved).toMillis() != readMillis) {
-        readMillis = Files.getLastModifiedTime(saved).toMillis();
+      if (Files.exists(huntFile)
+          && Files.getLastModifiedTime(huntFile).toMillis() != lastModifiedMillis) {
+        lastModifiedMillis = Files.getLastModifiedTime(huntFile).toMillis();
         for (HuntFinding finding : HuntFile.read(directory).record().findings()) {
-          foundAfter.putIfAbsent(finding.kind(), taken);
+          cpuTimeToFinding.putIfAbsent(finding.kind(), cpuUsed);
         }
       }
     }
-    if (!Files.exists(saved)) {
+    if (!Files.exists(huntFile)) {
       throw new IOException(
-          "the hunt did not start: " + Files.readString(output(directory, words)));
+          "the hunt did not start: " + Files.readString(output(directory, arguments)));
     }
-    return new MeteredHunt(HuntFile.read(directory).record(), taken, foundAfter);
+    return new MeteredHunt(HuntFile.read(directory).record(), cpuUsed, cpuTimeToFinding);
   }
 
   /** Returns the findings that are violations, in the order in which they first occurred. */
@@ -72,22 +73,24 @@ record MeteredHunt(HuntRecord record, Duration cpuTime, Map<String, Duration> fo
    * Starts a Faultline command through the launcher script. Its runs and a file with its output go
    * to {@code directory}.
    */
-  static Process start(Path directory, Map<String, String> environment, List<String> words)
+  static Process start(Path directory, Map<String, String> environment, List<String> arguments)
       throws IOException {
     List<String> command = new ArrayList<>();
     command.add(PlantedBug.checkout().resolve("faultline").toString());
-    command.addAll(words);
+    command.addAll(arguments);
     command.add("--out=" + directory);
     ProcessBuilder launcher = new ProcessBuilder(command);
     launcher.environment().putAll(environment);
     return launcher
         .redirectErrorStream(true)
-        .redirectOutput(output(directory, words).toFile())
+        .redirectOutput(output(directory, arguments).toFile())
         .start();
   }
 
-  /** Returns the file to which {@link #start} redirects the output of the command {@code words}. */
-  static Path output(Path directory, List<String> words) {
-    return directory.resolve(words.getFirst() + ".txt");
+  /**
+   * Returns the file to which {@link #start} redirects the output of the command {@code arguments}.
+   */
+  static Path output(Path directory, List<String> arguments) {
+    return directory.resolve(arguments.getFirst() + ".txt");
   }
 }

@@ -42,40 +42,41 @@ final class ObjectHistories {
    * The parameters of a generated history.
    *
    * @param object creates the object in its initial state
-   * @param infos the fraction of operations whose response is lost, from 0 to 1
-   * @param wrongAt the position in the history, from 0 to 1, after which one response is made
+   * @param infoFraction the fraction of operations whose response is lost, from 0 to 1
+   * @param violationAt the position in the history, from 0 to 1, after which one response is made
    *     wrong; negative for none
    */
   record Settings(
       Supplier<SimulatedObject> object,
       int operations,
       int processes,
-      double infos,
-      double wrongAt,
+      double infoFraction,
+      double violationAt,
       long seed) {}
 
-  private static final OperationError LOST = new OperationError("timeout", "no answer", false);
-  private static final OperationError REFUSED =
+  private static final OperationError TIMEOUT_ERROR =
+      new OperationError("timeout", "no answer", false);
+  private static final OperationError PRECONDITION_ERROR =
       new OperationError("precondition", "another value was there", true);
   private static final int MEAN_NANOS = 50_000;
 
   /** An operation in flight. */
   private static final class Pending {
-    final Event invoked;
+    final Event invocation;
     final Request request;
     boolean hasTakenEffect;
 
     /** The response, or null if the operation failed. */
-    @Nullable Json answer;
+    @Nullable Json response;
 
-    Pending(Event invoked, Request request) {
-      this.invoked = invoked;
+    Pending(Event invocation, Request request) {
+      this.invocation = invocation;
       this.request = request;
     }
 
     void takeEffect() {
       hasTakenEffect = true;
-      answer = request.effect().get();
+      response = request.effect().get();
     }
   }
 
@@ -93,8 +94,8 @@ final class ObjectHistories {
   private final Queue<Client> clients =
       new PriorityQueue<>(Comparator.comparingLong(client -> client.dueNanos));
   private final List<Pending> lost = new ArrayList<>();
-  private int invoked;
-  private boolean isSpoilt;
+  private int invokedCount;
+  private boolean hasViolation;
 
   private ObjectHistories(Settings settings, Consumer<Event> sink) {
     this.settings = settings;
@@ -120,8 +121,8 @@ final class ObjectHistories {
     int[] count = {0};
     StringBuilder line = new StringBuilder();
     OutputStream bytes = Files.newOutputStream(file);
-    OutputStream packed = file.toString().endsWith(".gz") ? new GZIPOutputStream(bytes) : bytes;
-    try (Writer out = new BufferedWriter(new OutputStreamWriter(packed, StandardCharsets.UTF_8))) {
+    OutputStream stream = file.toString().endsWith(".gz") ? new GZIPOutputStream(bytes) : bytes;
+    try (Writer out = new BufferedWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8))) {
       Consumer<Event> writer =
           event -> {
             line.setLength(0);
@@ -149,9 +150,9 @@ final class ObjectHistories {
     while (!clients.isEmpty()) {
       Client client = clients.remove();
       if (client.pending != null) {
-        goOn(client, client.pending);
-      } else if (invoked < settings.operations()) {
-        client.pending = begin(client);
+        advance(client, client.pending);
+      } else if (invokedCount < settings.operations()) {
+        client.pending = invoke(client);
       } else {
         continue; // This client is finished.
       }
@@ -166,20 +167,20 @@ final class ObjectHistories {
     }
   }
 
-  private Pending begin(Client client) {
-    invoked++;
+  private Pending invoke(Client client) {
+    invokedCount++;
     Request request = object.next(random);
     Event event = Event.invoke(client.process, request.f(), request.key(), request.argument());
     sink.accept(event.at(client.dueNanos));
     return new Pending(event, request);
   }
 
-  private void goOn(Client client, Pending current) {
+  private void advance(Client client, Pending current) {
     if (current.hasTakenEffect) {
-      sink.accept(end(current).at(client.dueNanos));
+      sink.accept(complete(current).at(client.dueNanos));
       client.pending = null;
-    } else if (random.nextDouble() < settings.infos() && object.mayBeLost(current.request)) {
-      sink.accept(current.invoked.info(LOST).at(client.dueNanos));
+    } else if (random.nextDouble() < settings.infoFraction() && object.mayBeLost(current.request)) {
+      sink.accept(current.invocation.info(TIMEOUT_ERROR).at(client.dueNanos));
       lost.add(current);
       client.process += settings.processes();
       client.pending = null;
@@ -188,15 +189,17 @@ final class ObjectHistories {
     }
   }
 
-  private Event end(Pending operation) {
-    Json answer = operation.answer;
-    if (answer == null) {
-      return operation.invoked.fail(REFUSED);
+  private Event complete(Pending operation) {
+    Json response = operation.response;
+    if (response == null) {
+      return operation.invocation.fail(PRECONDITION_ERROR);
     }
-    boolean isSound =
-        isSpoilt || settings.wrongAt() < 0 || invoked < settings.wrongAt() * settings.operations();
-    Json recorded = isSound ? answer : object.wrong(operation.request, answer);
-    isSpoilt |= !recorded.equals(answer);
-    return operation.invoked.ok(recorded);
+    boolean keepsResponse =
+        hasViolation
+            || settings.violationAt() < 0
+            || invokedCount < settings.violationAt() * settings.operations();
+    Json recorded = keepsResponse ? response : object.invalidResponse(operation.request, response);
+    hasViolation |= !recorded.equals(response);
+    return operation.invocation.ok(recorded);
   }
 }

@@ -15,15 +15,16 @@ import javax.tools.ToolProvider;
  * A bug from another Raft implementation, expressed as a text replacement in a source file of the
  * bundled server.
  *
- * @param what a description of the faulty behavior
- * @param known the URL of the original bug report
+ * @param description a description of the faulty behavior
+ * @param reportUrl the URL of the original bug report
  * @param file the source file to modify
  * @param text the text to replace, which must occur exactly once
- * @param becomes the replacement
+ * @param replacement the replacement
  */
-record PlantedBug(String what, String known, Path file, String text, String becomes) {
+record PlantedBug(
+    String description, String reportUrl, Path file, String text, String replacement) {
 
-  private static final String DATA = "harness/lab/planted.yaml";
+  private static final String BUGS_FILE = "harness/lab/planted.yaml";
   private static final String SOURCES = "docker/raft-server/src/main/java/dev/faultline/raft";
 
   static Path checkout() {
@@ -34,21 +35,22 @@ record PlantedBug(String what, String known, Path file, String text, String beco
   static SequencedMap<String, PlantedBug> all() throws IOException {
     Path checkout = checkout();
     SequencedMap<String, PlantedBug> bugs = new LinkedHashMap<>();
-    YamlNode.Mapping file = YamlNode.read(checkout.resolve(DATA)).mapping(DATA, List.of());
+    YamlNode.Mapping file =
+        YamlNode.read(checkout.resolve(BUGS_FILE)).mapping(BUGS_FILE, List.of());
     for (Map.Entry<String, YamlNode.Entry> entry : file.entries().entrySet()) {
       YamlNode.Mapping bug =
           entry
               .getValue()
               .value()
               .mapping(entry.getKey(), List.of("what", "known", "in", "text", "becomes"));
-      String why = "every bug needs this key";
+      String hint = "every bug needs this key";
       bugs.put(
           entry.getKey(),
           new PlantedBug(
-              bug.required("what", why).value(),
-              bug.required("known", why).value(),
-              checkout.resolve(SOURCES).resolve(bug.required("in", why).value()),
-              bug.required("text", why).value(),
+              bug.required("what", hint).value(),
+              bug.required("known", hint).value(),
+              checkout.resolve(SOURCES).resolve(bug.required("in", hint).value()),
+              bug.required("text", hint).value(),
               bug.text("becomes").map(YamlNode.Text::value).orElse("")));
     }
     return bugs;
@@ -59,24 +61,24 @@ record PlantedBug(String what, String known, Path file, String text, String beco
    *
    * @throws UserError if the text to replace does not occur exactly once
    */
-  String source(String name) throws IOException {
-    String sound = Files.readString(file);
-    int place = sound.indexOf(text);
-    if (place < 0 || sound.indexOf(text, place + 1) >= 0) {
+  String patchedSource(String name) throws IOException {
+    String original = Files.readString(file);
+    int index = original.indexOf(text);
+    if (index < 0 || original.indexOf(text, index + 1) >= 0) {
       throw new UserError(
           name,
           "%s has %s for the text that %s replaces: %s"
               .formatted(
-                  file.getFileName(), place < 0 ? "no match" : "several matches", DATA, text));
+                  file.getFileName(), index < 0 ? "no match" : "several matches", BUGS_FILE, text));
     }
-    return sound.substring(0, place) + becomes + sound.substring(place + text.length());
+    return original.substring(0, index) + replacement + original.substring(index + text.length());
   }
 
   /** Compiles the modified source into {@code classes}, against this JVM's class path. */
   void compile(String name, Path classes) throws IOException {
     Path source = classes.resolve("source").resolve(file.getFileName());
     Files.createDirectories(source.getParent());
-    Files.writeString(source, source(name));
+    Files.writeString(source, patchedSource(name));
     int status =
         ToolProvider.getSystemJavaCompiler()
             .run(

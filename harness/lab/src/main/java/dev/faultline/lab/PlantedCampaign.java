@@ -35,7 +35,7 @@ final class PlantedCampaign extends LabCommand {
       List.of("bug", "found", "runs", "processor time", "finding");
 
   @Parameters(arity = "0..*", paramLabel = "BUG", description = "test only these bugs")
-  List<String> only = List.of();
+  List<String> selectedBugs = List.of();
 
   @Option(
       names = "--seconds",
@@ -50,7 +50,7 @@ final class PlantedCampaign extends LabCommand {
       names = "--stories",
       paramLabel = "TIME",
       description = "shrink each finding for this long, and write its story to BUG/shrink.txt")
-  @Nullable String stories;
+  @Nullable String shrinkTime;
 
   @Option(
       names = "--out",
@@ -62,12 +62,12 @@ final class PlantedCampaign extends LabCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     SequencedMap<String, PlantedBug> bugs = PlantedBug.all();
-    for (String name : only) {
+    for (String name : selectedBugs) {
       if (!bugs.containsKey(name)) {
-        throw new UserError(name, "no such bug" + NearestName.choice(name, bugs.keySet()));
+        throw new UserError(name, "no such bug" + NearestName.hintWithChoices(name, bugs.keySet()));
       }
     }
-    bugs.keySet().removeIf(name -> !only.isEmpty() && !only.contains(name));
+    bugs.keySet().removeIf(name -> !selectedBugs.isEmpty() && !selectedBugs.contains(name));
     out().print(MarkdownDocument.tableOf(COLUMNS, List.of()));
     out().flush();
     int found = 0;
@@ -85,9 +85,9 @@ final class PlantedCampaign extends LabCommand {
               List.of("--until-found", "--seed=" + seed));
       List<String> kinds = hunt.violations().stream().map(HuntFinding::kind).toList();
       found += kinds.isEmpty() ? 0 : 1;
-      if (stories != null && !kinds.isEmpty()) {
+      if (shrinkTime != null && !kinds.isEmpty()) {
         MeteredHunt.start(
-                directory, environment, List.of("shrink", "latest", "--time-limit=" + stories))
+                directory, environment, List.of("shrink", "latest", "--time-limit=" + shrinkTime))
             .waitFor();
       }
       out()

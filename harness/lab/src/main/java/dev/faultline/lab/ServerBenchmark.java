@@ -2,8 +2,8 @@ package dev.faultline.lab;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.run.InteractiveCluster;
 import dev.faultline.harness.run.RunSetup;
-import dev.faultline.harness.run.StandingCluster;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
     })
 final class ServerBenchmark extends LabCommand {
 
-  private static final String OURS = "raft";
+  private static final String BUNDLED = "raft";
   private static final String ETCD = "etcd";
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -57,19 +57,19 @@ final class ServerBenchmark extends LabCommand {
    * @param nodesMicros the CPU time of all nodes per operation
    * @param clientsMicros the CPU time of the clients per operation
    */
-  record Rate(
+  record Measurement(
       double perSecond,
       double p50Millis,
       double p99Millis,
       double nodesMicros,
       double clientsMicros) {
 
-    static final Rate NONE = new Rate(0, 0, 0, 0, 0);
+    static final Measurement NONE = new Measurement(0, 0, 0, 0, 0);
   }
 
-  record Pair(Rate ours, Rate others) {}
+  record Comparison(Measurement bundled, Measurement baseline) {}
 
-  private record Life(Rate cold, Rate warm) {}
+  private record ColdAndWarm(Measurement cold, Measurement warm) {}
 
   @Option(names = "--nodes", description = "number of nodes. Default: 3")
   int nodes = 3;
@@ -101,9 +101,9 @@ final class ServerBenchmark extends LabCommand {
     require(
         nodes > 0 && seconds > 0 && warmUp >= 0 && rounds > 0,
         "at least one node, one second and one round are required");
-    List<ServerLoad> wanted =
+    List<ServerLoad> selected =
         ServerLoad.ALL.stream().filter(load -> loads.contains(load.toString())).toList();
-    require(wanted.size() >= loads.size(), "the loads are " + ServerLoad.ALL);
+    require(selected.size() >= loads.size(), "the loads are " + ServerLoad.ALL);
     out()
         .printf(
             Locale.ROOT,
@@ -113,24 +113,28 @@ final class ServerBenchmark extends LabCommand {
             seconds,
             warmUp);
     var table = new ServerTable(out());
-    table.head(OURS, ETCD);
+    table.printHeader(BUNDLED, ETCD);
     Path runs = Files.createTempDirectory("faultline-bench");
     try {
       for (ServerLoad load : ServerLoad.ALL) {
-        live(withoutEtcd ? OURS : ETCD, load, runs); // Warms up the shared client code.
+        measureCluster(
+            withoutEtcd ? BUNDLED : ETCD, load, runs); // Warms up the shared client code.
       }
-      for (ServerLoad load : wanted) {
-        List<Pair> cold = new ArrayList<>();
-        List<Pair> warm = new ArrayList<>();
+      for (ServerLoad load : selected) {
+        List<Comparison> cold = new ArrayList<>();
+        List<Comparison> warm = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
-          Life our = live(OURS, load, runs);
-          Life other = withoutEtcd ? new Life(Rate.NONE, Rate.NONE) : live(ETCD, load, runs);
-          cold.add(new Pair(our.cold(), other.cold()));
-          warm.add(new Pair(our.warm(), other.warm()));
+          ColdAndWarm bundled = measureCluster(BUNDLED, load, runs);
+          ColdAndWarm baseline =
+              withoutEtcd
+                  ? new ColdAndWarm(Measurement.NONE, Measurement.NONE)
+                  : measureCluster(ETCD, load, runs);
+          cold.add(new Comparison(bundled.cold(), baseline.cold()));
+          warm.add(new Comparison(bundled.warm(), baseline.warm()));
         }
-        table.line(load.words() + ", cold", cold);
+        table.printRow(load.label() + ", cold", cold);
         if (warmUp > 0) {
-          table.line(load.words() + ", warm", warm);
+          table.printRow(load.label() + ", warm", warm);
         }
       }
     } finally {
@@ -143,7 +147,7 @@ final class ServerBenchmark extends LabCommand {
    * Starts a cluster without faults and measures it under one load, cold and then warm, using the
    * same clients as a run.
    */
-  private Life live(String system, ServerLoad load, Path runs)
+  private ColdAndWarm measureCluster(String system, ServerLoad load, Path runs)
       throws IOException, EnvironmentException, InterruptedException {
     Scenario scenario =
         Scenario.resolve(
@@ -152,18 +156,19 @@ final class ServerBenchmark extends LabCommand {
                 .with(ClusterSettings.NODES, Integer.toString(nodes))
                 .with(ClusterSettings.LINKS, "direct")
                 .with(FaultSettings.FAULTS, "none"));
-    try (RunSetup prepared = RunSetup.ofCluster(scenario, runs, List.of());
-        StandingCluster cluster = StandingCluster.start(prepared.request(), unused -> {});
-        ClientFactory clients = prepared.request().system().clients(cluster.addresses(), TIMEOUT);
+    try (RunSetup setup = RunSetup.ofCluster(scenario, runs, List.of());
+        InteractiveCluster cluster = InteractiveCluster.start(setup.request(), unused -> {});
+        ClientFactory clients = setup.request().system().clients(cluster.addresses(), TIMEOUT);
         ServerTrial trial = new ServerTrial(load, cluster.nodes(), clients)) {
-      Rate cold = trial.measure(Duration.ofSeconds(seconds));
+      Measurement cold = trial.measure(Duration.ofSeconds(seconds));
       Thread.sleep(Duration.ofSeconds(warmUp));
-      Life life =
-          new Life(cold, warmUp > 0 ? trial.measure(Duration.ofSeconds(seconds)) : Rate.NONE);
+      ColdAndWarm result =
+          new ColdAndWarm(
+              cold, warmUp > 0 ? trial.measure(Duration.ofSeconds(seconds)) : Measurement.NONE);
       if (!cluster.exits().isEmpty()) {
         throw new IllegalStateException("nodes exited unexpectedly: " + cluster.exits());
       }
-      return life;
+      return result;
     }
   }
 
@@ -187,7 +192,7 @@ final class ServerBenchmark extends LabCommand {
       return writes ? new Operation.Write(key, number) : new Operation.Read(key);
     }
 
-    String words() {
+    String label() {
       return (writes ? "puts, " : "gets, ") + clients + (clients == 1 ? " client" : " clients");
     }
 
@@ -207,7 +212,7 @@ final class ServerBenchmark extends LabCommand {
     private final List<CompletableFuture<Void>> loops = new ArrayList<>();
     private final AtomicLong operations = new AtomicLong();
     private final Recorder latencies = new Recorder(DIGITS);
-    private volatile boolean ended;
+    private volatile boolean stopped;
 
     ServerTrial(ServerLoad load, List<String> nodes, ClientFactory factory) {
       this.load = load;
@@ -217,13 +222,13 @@ final class ServerBenchmark extends LabCommand {
       for (int i = 0; i < load.clients(); i++) {
         var loop = new CompletableFuture<Void>();
         loops.add(loop);
-        next(i, loop);
+        sendNext(i, loop);
       }
     }
 
     /** Sends the next operation of a client loop. A single client rotates through the nodes. */
-    private void next(int client, CompletableFuture<Void> loop) {
-      if (ended) {
+    private void sendNext(int client, CompletableFuture<Void> loop) {
+      if (stopped) {
         loop.complete(null);
         return;
       }
@@ -235,32 +240,32 @@ final class ServerBenchmark extends LabCommand {
             if (outcome instanceof Outcome.Ok) {
               latencies.recordValue(System.nanoTime() - start);
             }
-            next(load.clients() == 1 ? (client + 1) % clients.size() : client, loop);
+            sendNext(load.clients() == 1 ? (client + 1) % clients.size() : client, loop);
           });
     }
 
-    Rate measure(Duration time) throws InterruptedException {
+    Measurement measure(Duration time) throws InterruptedException {
       long start = System.nanoTime();
       ProcessHandle self = ProcessHandle.current();
-      double nodesMicros = -micros(self.descendants());
-      double clientsMicros = -micros(Stream.of(self));
+      double nodesMicros = -cpuMicros(self.descendants());
+      double clientsMicros = -cpuMicros(Stream.of(self));
       latencies.reset();
       Thread.sleep(time);
-      Histogram answered = latencies.getIntervalHistogram();
+      Histogram histogram = latencies.getIntervalHistogram();
       double seconds = (System.nanoTime() - start) / 1e9;
-      nodesMicros += micros(self.descendants());
-      clientsMicros += micros(Stream.of(self));
-      long count = answered.getTotalCount();
-      return new Rate(
+      nodesMicros += cpuMicros(self.descendants());
+      clientsMicros += cpuMicros(Stream.of(self));
+      long count = histogram.getTotalCount();
+      return new Measurement(
           count / seconds,
-          answered.getValueAtPercentile(50) / 1e6,
-          answered.getValueAtPercentile(99) / 1e6,
+          histogram.getValueAtPercentile(50) / 1e6,
+          histogram.getValueAtPercentile(99) / 1e6,
           nodesMicros / count,
           clientsMicros / count);
     }
 
     /** Returns the total CPU time that {@code processes} have used so far, in microseconds. */
-    private static double micros(Stream<ProcessHandle> processes) {
+    private static double cpuMicros(Stream<ProcessHandle> processes) {
       return processes
           .mapToDouble(
               process -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos() / 1e3)
@@ -269,7 +274,7 @@ final class ServerBenchmark extends LabCommand {
 
     @Override
     public void close() {
-      ended = true;
+      stopped = true;
       loops.forEach(CompletableFuture::join);
       clients.forEach(client -> client.close().toCompletableFuture().join());
     }
@@ -281,38 +286,38 @@ final class ServerBenchmark extends LabCommand {
    */
   record ServerTable(PrintWriter out) {
 
-    void head(String ours, String others) {
-      out.printf(Locale.ROOT, "%-22s %32s %32s%n", "", ours, others);
+    void printHeader(String bundled, String baseline) {
+      out.printf(Locale.ROOT, "%-22s %32s %32s%n", "", bundled, baseline);
       String figures = "   per s  p50 ms  p99 ms  cpu µs";
       out.printf(Locale.ROOT, "%-22s %s %s  ratio  clients' µs%n", "", figures, figures);
       out.flush();
     }
 
-    void line(String what, List<Pair> rounds) {
+    void printRow(String label, List<Comparison> rounds) {
       out.printf(
           Locale.ROOT,
           "%-22s %s %s %6.2f %12.0f%n",
-          what,
-          figures(rounds.stream().map(Pair::ours).toList()),
-          figures(rounds.stream().map(Pair::others).toList()),
-          median(rounds, pair -> pair.ours().perSecond() / pair.others().perSecond()),
-          median(rounds, pair -> pair.ours().clientsMicros()));
+          label,
+          figures(rounds.stream().map(Comparison::bundled).toList()),
+          figures(rounds.stream().map(Comparison::baseline).toList()),
+          median(rounds, pair -> pair.bundled().perSecond() / pair.baseline().perSecond()),
+          median(rounds, pair -> pair.bundled().clientsMicros()));
       out.flush();
     }
 
-    private static String figures(List<Rate> rates) {
+    private static String figures(List<Measurement> rates) {
       return String.format(
           Locale.ROOT,
           "%8.0f %7.2f %7.2f %7.0f",
-          median(rates, Rate::perSecond),
-          median(rates, Rate::p50Millis),
-          median(rates, Rate::p99Millis),
-          median(rates, Rate::nodesMicros));
+          median(rates, Measurement::perSecond),
+          median(rates, Measurement::p50Millis),
+          median(rates, Measurement::p99Millis),
+          median(rates, Measurement::nodesMicros));
     }
 
     /** Returns the median; for an even count, the lower of the two middle values. */
-    private static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {
-      double[] figures = rounds.stream().mapToDouble(figure).sorted().toArray();
+    private static <T> double median(List<T> rounds, ToDoubleFunction<T> metric) {
+      double[] figures = rounds.stream().mapToDouble(metric).sorted().toArray();
       return figures[(figures.length - 1) / 2];
     }
   }

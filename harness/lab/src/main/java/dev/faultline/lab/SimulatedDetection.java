@@ -41,7 +41,7 @@ public record SimulatedDetection(int hunts, long maxRuns, Seed seed, int threads
           "checker");
 
   /** A successful hunt: the run that found the bug, and the time until then. */
-  private record Found(HuntedRun run, double seconds) {}
+  private record Detection(HuntedRun run, double seconds) {}
 
   /**
    * Runs the hunts and prints a Markdown table with one row per bug.
@@ -49,66 +49,71 @@ public record SimulatedDetection(int hunts, long maxRuns, Seed seed, int threads
    * @param rates the file in which to store the {@link DetectionRates}, if any
    * @return VALID if every hunt found its bug, otherwise INVALID
    */
-  public ExitCode run(PrintWriter to, List<String> bugs, Optional<Path> rates)
+  public ExitCode run(PrintWriter out, List<String> bugs, Optional<Path> rates)
       throws IOException, EnvironmentException {
-    to.print(MarkdownDocument.tableOf(COLUMNS, List.of()));
-    to.flush();
+    out.print(MarkdownDocument.tableOf(COLUMNS, List.of()));
+    out.flush();
     SequencedMap<String, DetectionRates.Rate> byBug = new LinkedHashMap<>();
     for (String bug : bugs) {
-      List<Found> found = new ArrayList<>();
+      List<Detection> found = new ArrayList<>();
       for (int i = 1; i <= hunts; i++) {
         hunt(bug, seed.fork(bug + " " + i)).ifPresent(found::add);
       }
-      byBug.put(bug, new DetectionRates.Rate(found.size(), made(found)));
-      to.print(row(bug, found));
-      to.flush();
+      byBug.put(bug, new DetectionRates.Rate(found.size(), totalRuns(found)));
+      out.print(row(bug, found));
+      out.flush();
     }
     if (rates.isPresent()) {
       new DetectionRates(byBug).write(rates.get());
     }
-    boolean all = byBug.values().stream().allMatch(rate -> rate.found() == hunts);
-    return all ? ExitCode.VALID : ExitCode.INVALID;
+    boolean allFound = byBug.values().stream().allMatch(rate -> rate.found() == hunts);
+    return allFound ? ExitCode.VALID : ExitCode.INVALID;
   }
 
-  private Optional<Found> hunt(String bug, Seed huntSeed) throws IOException, EnvironmentException {
+  private Optional<Detection> hunt(String bug, Seed huntSeed)
+      throws IOException, EnvironmentException {
     long startNanos = System.nanoTime();
-    List<Found> found = new ArrayList<>();
+    List<Detection> found = new ArrayList<>();
     new Hunt(
             GivenOptions.ofOptions(Map.of(ClusterSettings.DEVIATION, bug)),
             huntSeed,
-            new Hunt.Limits(Hunt.Limits.AS_LONG_AS_IT_TAKES, maxRuns, true),
+            new Hunt.Limits(Hunt.Limits.UNLIMITED, maxRuns, true),
             run -> {
               if (run.run().verdict() instanceof Verdict.Invalid) {
-                found.add(new Found(run, (System.nanoTime() - startNanos) / 1e9));
+                found.add(new Detection(run, (System.nanoTime() - startNanos) / 1e9));
               }
             })
         .run(threads);
     return found.stream().findFirst();
   }
 
-  private long made(List<Found> found) {
+  private long totalRuns(List<Detection> found) {
     return found.stream().mapToLong(hunt -> hunt.run().number()).sum()
         + (hunts - found.size()) * maxRuns;
   }
 
-  private String row(String bug, List<Found> found) {
+  private String row(String bug, List<Detection> found) {
     List<Double> runs = found.stream().map(hunt -> (double) hunt.run().number()).toList();
-    List<Double> seconds = found.stream().map(Found::seconds).toList();
+    List<Double> seconds = found.stream().map(Detection::seconds).toList();
     return MarkdownDocument.row(
         List.of(
             bug,
             found.size() + " of " + hunts,
-            quantile(runs, 0.5).map(SimulatedDetection::whole).orElse("more than " + maxRuns),
-            quantile(runs, 0.9).map(SimulatedDetection::whole).orElse("more than " + maxRuns),
-            quantile(seconds, 0.5).map(SimulatedDetection::whole).orElse(""),
-            quantile(seconds, 0.9).map(SimulatedDetection::whole).orElse(""),
-            WilsonInterval.of(found.size(), made(found)).toString(),
+            quantile(runs, 0.5)
+                .map(SimulatedDetection::formatRoundedUp)
+                .orElse("more than " + maxRuns),
+            quantile(runs, 0.9)
+                .map(SimulatedDetection::formatRoundedUp)
+                .orElse("more than " + maxRuns),
+            quantile(seconds, 0.5).map(SimulatedDetection::formatRoundedUp).orElse(""),
+            quantile(seconds, 0.9).map(SimulatedDetection::formatRoundedUp).orElse(""),
+            WilsonInterval.of(found.size(), totalRuns(found)).toString(),
             String.join(
                 ", ",
                 found.stream().map(hunt -> hunt.run().checker()).distinct().sorted().toList())));
   }
 
-  private static String whole(double number) {
+  private static String formatRoundedUp(double number) {
     return String.format(Locale.ROOT, "%.0f", Math.ceil(number));
   }
 
@@ -134,10 +139,12 @@ public record SimulatedDetection(int hunts, long maxRuns, Seed seed, int threads
       double share = (double) successes / trials;
       double weight = Z * Z / trials;
       double centre = (share + weight / 2) / (1 + weight);
-      double half =
+      double halfWidth =
           Z * Math.sqrt(share * (1 - share) / trials + weight / trials / 4) / (1 + weight);
       return new WilsonInterval(
-          share, successes == 0 ? 0 : centre - half, successes == trials ? 1 : centre + half);
+          share,
+          successes == 0 ? 0 : centre - halfWidth,
+          successes == trials ? 1 : centre + halfWidth);
     }
 
     /** Formats the interval as percentages, such as {@code 12 % (5 to 26 %)}. */

@@ -30,11 +30,11 @@ interface SimulatedObject {
   Request next(SplittableRandom random);
 
   /**
-   * Returns a response that is certain to be a violation, given the correct {@code answer}. Returns
-   * {@code answer} itself if there is none.
+   * Returns a response that is certain to be a violation, given the correct {@code response}.
+   * Returns {@code response} itself if there is none.
    */
-  default Json wrong(Request request, Json answer) {
-    return answer;
+  default Json invalidResponse(Request request, Json response) {
+    return response;
   }
 
   /**
@@ -49,20 +49,20 @@ interface SimulatedObject {
   final class Registers implements SimulatedObject {
 
     /** A value that is written exactly once, to the first register. */
-    private static final Json ONCE = Json.of(Long.MAX_VALUE >> 8);
+    private static final Json SENTINEL = Json.of(Long.MAX_VALUE >> 8);
 
     /**
      * The number of writes after which an overwritten value is certain to be stale for every
      * process.
      */
-    private static final int OLD = 500;
+    private static final int STALE_AFTER_WRITES = 500;
 
     private final @Nullable String[] keys;
     private final int values;
     private final Map<@Nullable String, Json> state = new HashMap<>(); // Never iterated.
     private long nextValue;
-    private boolean isWritten;
-    private int sinceOverwritten;
+    private boolean isSentinelWritten;
+    private int writesSinceSentinel;
 
     /**
      * Creates {@code count} registers.
@@ -79,23 +79,26 @@ interface SimulatedObject {
 
     @Override
     public Request next(SplittableRandom random) {
-      int place = random.nextInt(keys.length);
-      String key = keys[place];
+      int index = random.nextInt(keys.length);
+      String key = keys[index];
       return switch (random.nextInt(3)) {
-        case 0 -> new Request("read", key, Json.NULL, () -> held(key));
+        case 0 -> new Request("read", key, Json.NULL, () -> currentValue(key));
         case 1 -> {
-          boolean isFirst = place == 0 && !isWritten;
-          Json value = isFirst ? ONCE : value(random);
-          isWritten |= isFirst;
+          boolean isFirst = index == 0 && !isSentinelWritten;
+          Json value = isFirst ? SENTINEL : value(random);
+          isSentinelWritten |= isFirst;
           yield new Request("write", key, value, () -> write(key, value, value));
         }
         default -> {
           // Choose an expected value that has a chance of matching.
           Json expected = values == 0 ? state.getOrDefault(key, Json.of(0)) : value(random);
           Json value = value(random);
-          Json both = Json.array(expected, value);
+          Json casArgument = Json.array(expected, value);
           yield new Request(
-              "cas", key, both, () -> held(key).equals(expected) ? write(key, value, both) : null);
+              "cas",
+              key,
+              casArgument,
+              () -> currentValue(key).equals(expected) ? write(key, value, casArgument) : null);
         }
       };
     }
@@ -104,43 +107,43 @@ interface SimulatedObject {
       return Json.of(values == 0 ? nextValue++ : random.nextInt(values));
     }
 
-    private Json held(@Nullable String key) {
+    private Json currentValue(@Nullable String key) {
       return state.getOrDefault(key, Json.NULL);
     }
 
-    private Json write(@Nullable String key, Json value, Json answer) {
-      sinceOverwritten += sinceOverwritten > 0 || held(key).equals(ONCE) ? 1 : 0;
+    private Json write(@Nullable String key, Json value, Json response) {
+      writesSinceSentinel += writesSinceSentinel > 0 || currentValue(key).equals(SENTINEL) ? 1 : 0;
       state.put(key, value);
-      return answer;
+      return response;
     }
 
     /**
      * Makes a read of the first register stale: it returns a value that was overwritten long ago.
      */
     @Override
-    public Json wrong(Request request, Json answer) {
-      boolean isOfFirst = request.f().equals("read") && Objects.equals(keys[0], request.key());
-      return isOfFirst && sinceOverwritten > OLD ? ONCE : answer;
+    public Json invalidResponse(Request request, Json response) {
+      boolean readsFirstKey = request.f().equals("read") && Objects.equals(keys[0], request.key());
+      return readsFirstKey && writesSinceSentinel > STALE_AFTER_WRITES ? SENTINEL : response;
     }
 
     @Override
     public boolean mayBeLost(Request request) {
-      return !request.argument().equals(ONCE);
+      return !request.argument().equals(SENTINEL);
     }
   }
 
   /** A FIFO queue in which every enqueued value is unique. */
   final class Queue implements SimulatedObject {
-    private static final int OLD = 64;
+    private static final int STALE_AFTER_DEQUEUES = 64;
 
     private final Deque<Json> values = new ArrayDeque<>();
-    private final Deque<Json> taken = new ArrayDeque<>();
+    private final Deque<Json> dequeued = new ArrayDeque<>();
     private long nextValue;
 
     @Override
     public Request next(SplittableRandom random) {
       if (random.nextBoolean()) {
-        return new Request("dequeue", null, Json.NULL, this::take);
+        return new Request("dequeue", null, Json.NULL, this::dequeue);
       }
       Json value = Json.of(nextValue++);
       return new Request(
@@ -153,19 +156,21 @@ interface SimulatedObject {
           });
     }
 
-    private Json take() {
+    private Json dequeue() {
       Json value = values.pollFirst();
       if (value == null) {
         return Json.NULL;
       }
-      taken.addLast(value);
+      dequeued.addLast(value);
       return value;
     }
 
     /** Makes a dequeue return a duplicate of a value that was dequeued long ago. */
     @Override
-    public Json wrong(Request request, Json answer) {
-      return request.f().equals("dequeue") && taken.size() > OLD ? taken.getFirst() : answer;
+    public Json invalidResponse(Request request, Json response) {
+      return request.f().equals("dequeue") && dequeued.size() > STALE_AFTER_DEQUEUES
+          ? dequeued.getFirst()
+          : response;
     }
   }
 
@@ -198,10 +203,10 @@ interface SimulatedObject {
 
     /** Omits the first element from a read of the whole set. */
     @Override
-    public Json wrong(Request request, Json answer) {
-      return answer instanceof Json.Array(List<Json> seen) && !seen.isEmpty()
+    public Json invalidResponse(Request request, Json response) {
+      return response instanceof Json.Array(List<Json> seen) && !seen.isEmpty()
           ? new Json.Array(seen.subList(1, seen.size()))
-          : answer;
+          : response;
     }
   }
 }

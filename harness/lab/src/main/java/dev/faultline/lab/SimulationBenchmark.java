@@ -33,7 +33,7 @@ final class SimulationBenchmark extends LabCommand {
    * The warm-up time as a multiple of the measurement time. A simulation executes so much code that
    * JIT compilation takes most of a minute.
    */
-  private static final int WARM_UP = 4;
+  private static final int WARM_UP_FACTOR = 4;
 
   private static final String NODES = "5";
 
@@ -63,19 +63,24 @@ final class SimulationBenchmark extends LabCommand {
    * run.
    */
   record Cost(
-      long runs, long operations, long events, long virtualNanos, long cpuNanos, Verdict latest) {
+      long runs,
+      long operations,
+      long events,
+      long virtualNanos,
+      long cpuNanos,
+      Verdict lastVerdict) {
     static final Cost NONE = new Cost(0, 0, 0, 0, 0, Verdict.valid());
 
     /** Executes one more run, and returns the updated totals. */
-    Cost plus(GivenOptions options) throws IOException, EnvironmentException {
+    Cost plusRun(GivenOptions options) throws IOException, EnvironmentException {
       long start = CheckBenchmark.cpuNanos();
       Scenario scenario =
           Scenario.resolve(
               options
                   .with(ClusterSettings.CLUSTER, "simulated")
                   .with(Scenario.SEED, new Seed(runs + 1).toString()));
-      try (RunSetup preparation = RunSetup.of(scenario)) {
-        SimulatedRun run = SimulatedRun.of(preparation.request());
+      try (RunSetup setup = RunSetup.of(scenario)) {
+        SimulatedRun run = SimulatedRun.of(setup.request());
         return new Cost(
             runs + 1,
             operations + run.history().size() / 2,
@@ -97,7 +102,7 @@ final class SimulationBenchmark extends LabCommand {
     require(
         seconds > 0 && lengths.stream().allMatch(length -> length > 0),
         "times must be at least one second");
-    measure(30, WARM_UP * seconds);
+    measure(30, WARM_UP_FACTOR * seconds);
     out().printf("%s nodes, %s operations a second, default faults, one thread%n", NODES, RATE);
     out().println("length   runs  operations     events  ns/event  times real time");
     for (int length : lengths) {
@@ -117,7 +122,7 @@ final class SimulationBenchmark extends LabCommand {
     return 0;
   }
 
-  private static Cost measure(int length, double atLeastSeconds)
+  private static Cost measure(int length, double minSeconds)
       throws IOException, EnvironmentException {
     GivenOptions options =
         GivenOptions.NONE
@@ -125,9 +130,9 @@ final class SimulationBenchmark extends LabCommand {
             .with(LoadSettings.RATE, RATE)
             .with(LoadSettings.DURATION, length + "s");
     Cost cost = Cost.NONE;
-    while (cost.cpuNanos() < atLeastSeconds * 1e9) {
-      cost = cost.plus(options);
-      if (cost.latest() instanceof Verdict.Invalid found) {
+    while (cost.cpuNanos() < minSeconds * 1e9) {
+      cost = cost.plusRun(options);
+      if (cost.lastVerdict() instanceof Verdict.Invalid found) {
         throw new IllegalStateException("seed " + cost.runs() + " found a violation: " + found);
       }
     }

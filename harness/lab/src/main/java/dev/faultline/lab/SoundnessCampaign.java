@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description =
         "Check for false alarms: a correct system must stay VALID under every kind of fault.")
-final class SoundnessCampaign extends Evidence {
+final class SoundnessCampaign extends EvidenceCampaign {
 
   @Option(names = "--runs", description = "number of runs. Default: 50")
   int runs = 50;
@@ -33,6 +33,6 @@ final class SoundnessCampaign extends Evidence {
   @Override
   public Integer call() {
     String standard = defaultOptions ? "default-options.yaml" : "soundness/every-fault.yaml";
-    return campaign(file == null ? scenario(standard) : file, runs);
+    return runCampaign(file == null ? scenario(standard) : file, runs);
   }
 }

@@ -48,7 +48,7 @@ final class Transactions implements SimulatedObject {
   private static final class Key {
     final Json name;
     final List<Json> values = new ArrayList<>();
-    int handedOut;
+    int lastAssignedValue;
 
     Key(long number) {
       name = Json.of(Long.toString(number));
@@ -59,14 +59,14 @@ final class Transactions implements SimulatedObject {
    * A micro-operation of a transaction.
    *
    * @param written the value to write, or null for a read
-   * @param begun the number of versions that the key had when the transaction was invoked
+   * @param versionsAtStart the number of versions that the key had when the transaction was invoked
    */
-  private record Step(Key key, @Nullable Json written, int begun) {}
+  private record Step(Key key, @Nullable Json written, int versionsAtStart) {}
 
   private final Workload workload;
   private final Isolation isolation;
-  private final Key[] window = new Key[KEYS];
-  private final double blindWrites;
+  private final Key[] activeKeys = new Key[KEYS];
+  private final double blindWriteShare;
   private final int tornAt;
   private final List<List<Step>> tornWriters = new ArrayList<>();
   private long nextKey;
@@ -75,45 +75,45 @@ final class Transactions implements SimulatedObject {
   /**
    * Creates a database of lists or of registers, depending on {@code workload}.
    *
-   * @param blindWrites the share of writes before which no read of the same key is inserted
+   * @param blindWriteShare the share of writes before which no read of the same key is inserted
    * @param tornAt the number of the first transaction of a {@link Isolation#TORN} read
    */
-  Transactions(Workload workload, Isolation isolation, double blindWrites, int tornAt) {
-    this.blindWrites = blindWrites;
+  Transactions(Workload workload, Isolation isolation, double blindWriteShare, int tornAt) {
+    this.blindWriteShare = blindWriteShare;
     this.tornAt = tornAt;
     this.workload = workload;
     this.isolation = isolation;
-    Arrays.setAll(window, unused -> new Key(nextKey++));
+    Arrays.setAll(activeKeys, unused -> new Key(nextKey++));
   }
 
   @Override
   public Request next(SplittableRandom random) {
     if (isolation == Isolation.TORN && ++requests >= tornAt && requests <= tornAt + 2) {
-      return torn();
+      return nextTornRequest();
     }
     List<Step> steps = new ArrayList<>();
-    for (int left = 1 + random.nextInt(MAX_STEPS); left > 0; left--) {
-      int place = Math.min(KEYS - 1, Long.numberOfTrailingZeros(random.nextLong()));
-      Key key = window[place];
-      Json written = random.nextBoolean() ? Json.of(++key.handedOut) : null;
-      if (written != null && blindWrites < 1 && random.nextDouble() >= blindWrites) {
+    for (int remaining = 1 + random.nextInt(MAX_STEPS); remaining > 0; remaining--) {
+      int index = Math.min(KEYS - 1, Long.numberOfTrailingZeros(random.nextLong()));
+      Key key = activeKeys[index];
+      Json written = random.nextBoolean() ? Json.of(++key.lastAssignedValue) : null;
+      if (written != null && blindWriteShare < 1 && random.nextDouble() >= blindWriteShare) {
         steps.add(new Step(key, null, key.values.size()));
       }
       steps.add(new Step(key, written, key.values.size()));
-      if (key.handedOut == WRITES_PER_KEY) {
-        window[place] = new Key(nextKey++);
+      if (key.lastAssignedValue == WRITES_PER_KEY) {
+        activeKeys[index] = new Key(nextKey++);
       }
     }
-    Json asked =
+    Json invocationValue =
         new Json.Array(steps.stream().map(step -> microOperation(step, Json.NULL)).toList());
-    return new Request("txn", null, asked, () -> commit(steps, random));
+    return new Request("txn", null, invocationValue, () -> commit(steps, random));
   }
 
   /** Returns the next of the two writers and the reader of a torn read. They use two cold keys. */
-  private Request torn() {
+  private Request nextTornRequest() {
     if (tornWriters.size() < 2) {
       List<Step> writes =
-          Stream.of(window[KEYS - 1], window[KEYS - 2])
+          Stream.of(activeKeys[KEYS - 1], activeKeys[KEYS - 2])
               .map(key -> new Step(key, Json.of(-requests), 0))
               .toList();
       tornWriters.add(writes);
@@ -145,34 +145,35 @@ final class Transactions implements SimulatedObject {
 
   private @Nullable Json commit(List<Step> steps, SplittableRandom random) {
     List<Step> writes = steps.stream().filter(step -> step.written != null).toList();
-    boolean isLate =
+    boolean hasWriteConflict =
         isolation == Isolation.SI
-            && writes.stream().anyMatch(write -> write.key.values.size() != write.begun);
-    if (isLate || random.nextInt(FAILS_ONE_IN) == 0) {
+            && writes.stream().anyMatch(write -> write.key.values.size() != write.versionsAtStart);
+    if (hasWriteConflict || random.nextInt(FAILS_ONE_IN) == 0) {
       return null;
     }
-    List<Json> answers = new ArrayList<>();
+    List<Json> results = new ArrayList<>();
     for (Step step : steps) {
-      answers.add(microOperation(step, seen(step, steps.subList(0, answers.size()), random)));
+      results.add(
+          microOperation(step, visibleValue(step, steps.subList(0, results.size()), random)));
     }
     writes.forEach(write -> write.key.values.add(write.written));
-    return new Json.Array(answers);
+    return new Json.Array(results);
   }
 
   /**
-   * Returns the value that {@code step} reads, including the effects of the steps {@code before} it
-   * in the same transaction.
+   * Returns the value that {@code step} reads, including the effects of the steps {@code
+   * earlierSteps} it in the same transaction.
    */
-  private Json seen(Step step, List<Step> before, SplittableRandom random) {
+  private Json visibleValue(Step step, List<Step> earlierSteps, SplittableRandom random) {
     List<Json> values = step.key.values;
     int count =
         switch (isolation) {
           case VALID, TORN -> values.size();
-          case SI -> step.begun;
+          case SI -> step.versionsAtStart;
           case HUGE -> Math.max(0, values.size() - random.nextInt(MAX_LAG));
         };
     List<Json> seen = new ArrayList<>(values.subList(0, count));
-    before.stream()
+    earlierSteps.stream()
         .filter(earlier -> earlier.written != null && earlier.key == step.key)
         .forEach(earlier -> seen.add(earlier.written));
     return workload == Workload.APPEND

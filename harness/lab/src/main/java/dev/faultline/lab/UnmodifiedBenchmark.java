@@ -63,24 +63,24 @@ public final class UnmodifiedBenchmark extends LabCommand {
   }
 
   /** The entry point of the child JVM. */
-  public static void main(String[] words) throws IOException, EnvironmentException {
+  public static void main(String[] arguments) throws IOException, EnvironmentException {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext log) {
       log.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR); // As in a hunt.
     }
     GivenOptions options =
         GivenOptions.NONE
-            .with(ClusterSettings.SYSTEM, words[0])
-            .with(LoadSettings.DURATION, words[1]);
-    int runs = Integer.parseInt(words[2]);
+            .with(ClusterSettings.SYSTEM, arguments[0])
+            .with(LoadSettings.DURATION, arguments[1]);
+    int runs = Integer.parseInt(arguments[2]);
     System.out.println("      runs  processor s  times real time  events  heap MB  classes");
     Cost before = Cost.NONE;
     while (before.runs() < runs) {
       long from = before.runs() + 1;
       Cost cost = before;
       while (cost.runs() < Math.min(runs, from < 10 ? 2 * from : from + 9)) {
-        cost = cost.plus(options);
+        cost = cost.plusRun(options);
       }
-      long made = cost.runs() - before.runs();
+      long batchRuns = cost.runs() - before.runs();
       double seconds = (cost.cpuNanos() - before.cpuNanos()) / 1e9;
       System.gc();
       System.out.printf(
@@ -88,9 +88,9 @@ public final class UnmodifiedBenchmark extends LabCommand {
           "%4d–%-4d %12.2f %,16.0f %,9d %8d %8d%n",
           from,
           cost.runs(),
-          seconds / made,
+          seconds / batchRuns,
           (cost.virtualNanos() - before.virtualNanos()) / 1e9 / seconds,
-          (cost.events() - before.events()) / made,
+          (cost.events() - before.events()) / batchRuns,
           ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20,
           ManagementFactory.getClassLoadingMXBean().getLoadedClassCount());
       before = cost;

@@ -12,7 +12,7 @@ class EtcdBugTest {
   @ParameterizedTest
   @CsvSource({"3.4.16, 13", "3.4.23, 12", "3.5.2, 16", "3.5.16, 7", "3.5.30, 2"})
   void aReleaseHasTheBugsOfItsVersionRanges(String version, int count) throws Exception {
-    assertThat(EtcdBug.all()).hasSize(17).filteredOn(bug -> bug.isIn(version)).hasSize(count);
+    assertThat(EtcdBug.all()).hasSize(17).filteredOn(bug -> bug.affects(version)).hasSize(count);
   }
 
   @Test

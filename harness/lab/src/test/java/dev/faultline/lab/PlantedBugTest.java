@@ -24,20 +24,20 @@ class PlantedBugTest {
   @MethodSource("all")
   void changesTheSourceInOnePlace(Map.Entry<String, PlantedBug> bug) throws IOException {
     PlantedBug planted = bug.getValue();
-    assertThat(planted.source(bug.getKey()))
-        .isEqualTo(Files.readString(planted.file()).replace(planted.text(), planted.becomes()))
+    assertThat(planted.patchedSource(bug.getKey()))
+        .isEqualTo(Files.readString(planted.file()).replace(planted.text(), planted.replacement()))
         .isNotEqualTo(Files.readString(planted.file()));
-    assertThat(planted.known()).startsWith("https://");
+    assertThat(planted.reportUrl()).startsWith("https://");
   }
 
   @Test
   void isRefusedByNameWhereItsTextIsNotThereOnce() throws IOException {
     Path file = PlantedBug.all().firstEntry().getValue().file();
-    assertThatThrownBy(() -> new PlantedBug("", "", file, "no such text", "").source("lost"))
+    assertThatThrownBy(() -> new PlantedBug("", "", file, "no such text", "").patchedSource("lost"))
         .isInstanceOf(UserError.class)
         .hasMessageContaining("lost")
         .hasMessageContaining("no match");
-    assertThatThrownBy(() -> new PlantedBug("", "", file, "return", "").source("twice"))
+    assertThatThrownBy(() -> new PlantedBug("", "", file, "return", "").patchedSource("twice"))
         .isInstanceOf(UserError.class)
         .hasMessageContaining("several matches");
   }

@@ -2,8 +2,8 @@ package dev.faultline.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.lab.ServerBenchmark.Pair;
-import dev.faultline.lab.ServerBenchmark.Rate;
+import dev.faultline.lab.ServerBenchmark.Comparison;
+import dev.faultline.lab.ServerBenchmark.Measurement;
 import dev.faultline.lab.ServerBenchmark.ServerLoad;
 import dev.faultline.lab.ServerBenchmark.ServerTable;
 import java.io.PrintWriter;
@@ -18,8 +18,8 @@ class ServerTableTest {
     var text = new StringWriter();
     var table = new ServerTable(new PrintWriter(text));
 
-    table.head("raft", "etcd");
-    table.line(
+    table.printHeader("raft", "etcd");
+    table.printRow(
         "puts, 1 client, cold",
         List.of(pair(1_000, 2_000), pair(500, 400), pair(3_000, 1_000), pair(90, 100)));
 
@@ -36,12 +36,12 @@ class ServerTableTest {
   @Test
   void everyLoadIsMeasuredAloneAndShared() {
     assertThat(ServerLoad.ALL)
-        .extracting(ServerLoad::words)
+        .extracting(ServerLoad::label)
         .containsExactly(
             "puts, 1 client", "puts, 64 clients", "gets, 1 client", "gets, 64 clients");
   }
 
-  private static Pair pair(double ours, double others) {
-    return new Pair(new Rate(ours, 2, 3, 4, 5), new Rate(others, 2, 3, 4, 5));
+  private static Comparison pair(double ours, double others) {
+    return new Comparison(new Measurement(ours, 2, 3, 4, 5), new Measurement(others, 2, 3, 4, 5));
   }
 }

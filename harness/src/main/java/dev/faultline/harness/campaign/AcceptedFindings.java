@@ -34,8 +34,8 @@ public record AcceptedFindings(Path file, Map<String, String> reasons) {
    * @throws IOException if it cannot be read
    */
   public static AcceptedFindings of(String campaign) throws IOException {
-    Path named = Path.of(campaign);
-    return read(Files.exists(named) ? named.resolveSibling(NAME) : Path.of(NAME));
+    Path campaignFile = Path.of(campaign);
+    return read(Files.exists(campaignFile) ? campaignFile.resolveSibling(NAME) : Path.of(NAME));
   }
 
   /** Like {@link #of}, for the accepted findings in {@code file}. */
@@ -44,16 +44,16 @@ public record AcceptedFindings(Path file, Map<String, String> reasons) {
     if (Files.exists(file)) {
       YamlNode.Mapping content = YamlNode.read(file).mapping(NAME, List.of());
       for (Map.Entry<String, YamlNode.Entry> entry : content.entries().entrySet()) {
-        reasons.put(name(entry), reason(content, entry));
+        reasons.put(findingId(entry), reason(content, entry));
       }
     }
     return new AcceptedFindings(file, reasons);
   }
 
-  private static String name(Map.Entry<String, YamlNode.Entry> entry) {
+  private static String findingId(Map.Entry<String, YamlNode.Entry> entry) {
     if (!entry.getKey().matches("F-[0-9a-f]{8}")) {
       throw new UserError(
-          entry.getValue().where(),
+          entry.getValue().location(),
           "'%s' is not a finding identifier; use one that a campaign or a hunt printed, such as F-3f2a91c0"
               .formatted(entry.getKey()));
     }
@@ -66,7 +66,7 @@ public record AcceptedFindings(Path file, Map<String, String> reasons) {
         .map(YamlNode.Text::value)
         .orElseThrow(() ->
             new UserError(
-                entry.getValue().where(),
+                entry.getValue().location(),
                 "give a reason for accepting %s; a reason that starts with # needs quotes"
                     .formatted(entry.getKey())));
   }

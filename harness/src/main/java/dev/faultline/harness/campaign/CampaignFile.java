@@ -4,8 +4,8 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
-import dev.faultline.harness.campaign.CampaignFile.Part;
-import dev.faultline.harness.campaign.CampaignFile.Part.Choice;
+import dev.faultline.harness.campaign.CampaignFile.MatrixEntry;
+import dev.faultline.harness.campaign.CampaignFile.MatrixEntry.Choice;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -49,21 +49,21 @@ import java.util.stream.Stream;
  * @param seed the seed from which the runs' seeds are derived, if specified
  */
 public record CampaignFile(
-    String name, Optional<Duration> time, Optional<Seed> seed, List<Part> parts) {
+    String name, Optional<Duration> time, Optional<Seed> seed, List<MatrixEntry> entries) {
 
   /**
    * One part of a campaign's matrix. Every combination of its choices is run with each of its
    * seeds.
    *
-   * @param where its position in the file
+   * @param location its position in the file
    * @param name the prefix for the names of its combinations; empty to name them by their choices
    *     alone
    * @param axes the choices for each key that has a list of values, in file order
    * @param seeds the seed for each run of a combination; empty for a generated seed
    * @param optional whether its container runs are skipped if the engine or an image is missing
    */
-  record Part(
-      String where,
+  record MatrixEntry(
+      String location,
       String name,
       GivenOptions common,
       List<List<Choice>> axes,
@@ -73,26 +73,26 @@ public record CampaignFile(
     /**
      * One value of a key.
      *
-     * @param word the label for this value in the names of combinations
+     * @param label the label for this value in the names of combinations
      */
-    record Choice(ScenarioKey<?> key, String word, GivenOptions given) {}
+    record Choice(ScenarioKey<?> key, String label, GivenOptions options) {}
   }
 
   /** The maximum number of runs per combination. */
   public static final int MAX_SEEDS = 100_000;
 
   /** The directory of the built-in campaigns, relative to Faultline's home directory. */
-  private static final String SHIPPED = "harness/scenarios/campaigns";
+  private static final String BUILT_IN_DIRECTORY = "harness/scenarios/campaigns";
 
   /**
    * Reads a campaign.
    *
-   * @param named a file, or the name of a built-in campaign
+   * @param nameOrPath a file, or the name of a built-in campaign
    * @throws UserError if the campaign does not exist or is invalid
    * @throws IOException if it cannot be read
    */
-  public static CampaignFile read(String named) throws IOException {
-    Path file = find(named);
+  public static CampaignFile read(String nameOrPath) throws IOException {
+    Path file = find(nameOrPath);
     return new CampaignFileReader(file).campaign(YamlNode.read(file));
   }
 
@@ -101,26 +101,27 @@ public record CampaignFile(
    */
   public CampaignFile withSeeds(int seeds) {
     List<Optional<Seed>> fresh = Collections.nCopies(seeds, Optional.empty());
-    List<Part> others =
-        parts.stream()
+    List<MatrixEntry> reseeded =
+        entries.stream()
             .map(part ->
-                new Part(part.where, part.name, part.common, part.axes, fresh, part.optional))
+                new MatrixEntry(
+                    part.location, part.name, part.common, part.axes, fresh, part.optional))
             .toList();
-    return new CampaignFile(name, time, seed, others);
+    return new CampaignFile(name, time, seed, reseeded);
   }
 
-  private static Path find(String named) throws IOException {
-    Path file = Path.of(named);
+  private static Path find(String nameOrPath) throws IOException {
+    Path file = Path.of(nameOrPath);
     if (Files.exists(file)) {
       return file;
     }
-    Path shipped = Path.of(System.getProperty("faultline.home", "."), SHIPPED);
-    if (Files.isRegularFile(shipped.resolve(named + ".yaml"))) {
-      return shipped.resolve(named + ".yaml");
+    Path builtInDirectory = Path.of(System.getProperty("faultline.home", "."), BUILT_IN_DIRECTORY);
+    if (Files.isRegularFile(builtInDirectory.resolve(nameOrPath + ".yaml"))) {
+      return builtInDirectory.resolve(nameOrPath + ".yaml");
     }
     List<String> names = new ArrayList<>();
-    if (Files.isDirectory(shipped)) {
-      try (Stream<Path> files = Files.list(shipped)) {
+    if (Files.isDirectory(builtInDirectory)) {
+      try (Stream<Path> files = Files.list(builtInDirectory)) {
         files
             .map(each -> each.getFileName().toString())
             .filter(each -> each.endsWith(".yaml"))
@@ -129,10 +130,11 @@ public record CampaignFile(
             .forEach(names::add);
       }
     }
-    throw named.matches(".*/.*|.*\\.(?i:ya?ml)")
-        ? new UserError("campaign", TextFile.missing(file))
+    throw nameOrPath.matches(".*/.*|.*\\.(?i:ya?ml)")
+        ? new UserError("campaign", TextFile.notFoundMessage(file))
         : new UserError(
-            named, "no such file or built-in campaign" + NearestName.choice(named, names));
+            nameOrPath,
+            "no such file or built-in campaign" + NearestName.hintWithChoices(nameOrPath, names));
   }
 
   /** Parses a campaign file, and reports errors with their position. */
@@ -154,7 +156,7 @@ public record CampaignFile(
       List<YamlNode> matrix =
           switch (source.value(MATRIX).orElse(null)) {
             case null -> List.of(new YamlNode.Mapping(file + ":1:1", Map.of()));
-            case YamlNode.Items(String unused, List<YamlNode> parts) -> parts;
+            case YamlNode.Items(String unused, List<YamlNode> entries) -> entries;
             case YamlNode one -> List.of(one);
           };
       boolean hasPlugins =
@@ -165,7 +167,7 @@ public record CampaignFile(
       GivenOptions common = GivenOptions.NONE;
       for (Map.Entry<String, YamlNode.Entry> entry : source.entries().entrySet()) {
         if (!CAMPAIGN_KEYS.contains(entry.getKey())) {
-          common = common.overlaidWith(given(key(entry, hasPlugins), entry.getValue().value()));
+          common = common.overlaidWith(optionsOf(key(entry, hasPlugins), entry.getValue().value()));
         }
       }
       String name = source.text(NAME).map(YamlNode.Text::value).orElse(stem());
@@ -173,15 +175,15 @@ public record CampaignFile(
           source.value(SEEDS).isPresent()
               ? seeds(source.value(SEEDS).get())
               : List.of(Optional.empty());
-      List<Part> parts = new ArrayList<>();
+      List<MatrixEntry> entries = new ArrayList<>();
       for (YamlNode part : matrix) {
-        parts.add(part(part, common, seeds, hasPlugins));
+        entries.add(matrixEntry(part, common, seeds, hasPlugins));
       }
       return new CampaignFile(
           parse(new YamlNode.Text(file.toString(), name), Scenario::checkedName),
           parse(source.text(TIME), HumanDuration::parse),
           parse(source.text(SEED), Seed::parse),
-          List.copyOf(parts));
+          List.copyOf(entries));
     }
 
     private static <T> Optional<T> parse(
@@ -193,9 +195,9 @@ public record CampaignFile(
       try {
         return reader.apply(source.value());
       } catch (PlanException e) {
-        throw new UserError(source.where(), e.advice());
+        throw new UserError(source.location(), e.messageWithRemedy());
       } catch (IllegalArgumentException e) {
-        throw new UserError(source.where(), String.valueOf(e.getMessage()));
+        throw new UserError(source.location(), String.valueOf(e.getMessage()));
       }
     }
 
@@ -204,25 +206,25 @@ public record CampaignFile(
      * define them.
      */
     private static ScenarioKey<?> key(Map.Entry<String, YamlNode.Entry> entry, boolean hasPlugins) {
-      String word = entry.getKey();
-      if (!hasPlugins && Scenario.key(word).isEmpty()) {
+      String name = entry.getKey();
+      if (!hasPlugins && Scenario.key(name).isEmpty()) {
         Stream<String> known = Scenario.keys().stream().map(ScenarioKey::word);
         throw new UserError(
-            entry.getValue().where(),
+            entry.getValue().location(),
             "unknown key '%s'%s"
                 .formatted(
-                    word,
-                    NearestName.hint(word, Stream.concat(CAMPAIGN_KEYS.stream(), known).toList())));
+                    name,
+                    NearestName.hint(name, Stream.concat(CAMPAIGN_KEYS.stream(), known).toList())));
       }
-      return Scenario.named(word);
+      return Scenario.keyNamed(name);
     }
 
     private String stem() {
       return file.getFileName().toString().replaceAll("\\.(?i:ya?ml)$", "");
     }
 
-    private Part part(
-        YamlNode node, GivenOptions common, List<Optional<Seed>> standard, boolean hasPlugins) {
+    private MatrixEntry matrixEntry(
+        YamlNode node, GivenOptions common, List<Optional<Seed>> defaultSeeds, boolean hasPlugins) {
       YamlNode.Mapping source = node.mapping("a matrix entry", List.of());
       GivenOptions fixed = common;
       List<List<Choice>> axes = new ArrayList<>();
@@ -232,51 +234,51 @@ public record CampaignFile(
         }
         if (CAMPAIGN_KEYS.contains(entry.getKey())) {
           throw new UserError(
-              entry.getValue().where(),
+              entry.getValue().location(),
               "'" + entry.getKey() + "' applies to the whole campaign; move it out of the matrix");
         }
         ScenarioKey<?> key = key(entry, hasPlugins);
-        if (entry.getValue().value() instanceof YamlNode.Items(String where, var values)) {
-          axes.add(axis(key, where, values));
+        if (entry.getValue().value() instanceof YamlNode.Items(String location, var values)) {
+          axes.add(axis(key, location, values));
         } else {
-          fixed = fixed.overlaidWith(given(key, entry.getValue().value()));
+          fixed = fixed.overlaidWith(optionsOf(key, entry.getValue().value()));
         }
       }
       List<Optional<Seed>> seeds =
-          source.value(SEEDS).isPresent() ? seeds(source.value(SEEDS).get()) : standard;
-      String name = source.text(NAME).map(text -> word(text.value())).orElse("");
+          source.value(SEEDS).isPresent() ? seeds(source.value(SEEDS).get()) : defaultSeeds;
+      String name = source.text(NAME).map(text -> toLabel(text.value())).orElse("");
       boolean optional =
           parse(
                   source.text(OPTIONAL),
                   text -> ScenarioKey.choose(text, new Boolean[] {true, false}, String::valueOf))
               .orElse(false);
-      return new Part(node.where(), name, fixed, List.copyOf(axes), seeds, optional);
+      return new MatrixEntry(node.location(), name, fixed, List.copyOf(axes), seeds, optional);
     }
 
-    private List<Choice> axis(ScenarioKey<?> key, String where, List<YamlNode> values) {
+    private List<Choice> axis(ScenarioKey<?> key, String location, List<YamlNode> values) {
       if (values.isEmpty()) {
-        throw new UserError(where, "'" + key + "' needs at least one value");
+        throw new UserError(location, "'" + key + "' needs at least one value");
       }
       List<Choice> choices = new ArrayList<>();
       for (YamlNode value : values) {
-        GivenOptions given = given(key, value);
-        String word = given.text(key).map(text -> word(text.replace(",", "+"))).orElse("none");
-        if (word.matches("\\d.*")) {
-          word = key.storedWord() + "-" + word; // A bare number would be meaningless in a name.
+        GivenOptions given = optionsOf(key, value);
+        String label = given.text(key).map(text -> toLabel(text.replace(",", "+"))).orElse("none");
+        if (label.matches("\\d.*")) {
+          label = key.storedName() + "-" + label; // A bare number would be meaningless in a name.
         }
-        choices.add(new Choice(key, word, given));
+        choices.add(new Choice(key, label, given));
       }
       return List.copyOf(choices);
     }
 
     /** Converts a value to a label. A path is reduced to its file name. */
-    private static String word(String text) {
+    private static String toLabel(String text) {
       return text.replaceAll("^.*/|\\.(?i:ya?ml)$", "")
           .replaceAll("[^\\p{L}\\p{M}\\p{N}_+-]+", "-")
           .replaceAll("^[+-]+|[+-]+$", "");
     }
 
-    private GivenOptions given(ScenarioKey<?> key, YamlNode value) {
+    private GivenOptions optionsOf(ScenarioKey<?> key, YamlNode value) {
       return GivenOptions.of(key, value, file);
     }
 
@@ -285,7 +287,7 @@ public record CampaignFile(
           && !items.isEmpty()) {
         return items.stream()
             .map(item ->
-                item instanceof YamlNode.Text one ? one : new YamlNode.Text(item.where(), ""))
+                item instanceof YamlNode.Text one ? one : new YamlNode.Text(item.location(), ""))
             .map(text -> Optional.of(parse(text, Seed::parse)))
             .toList();
       }
@@ -296,7 +298,7 @@ public record CampaignFile(
         return Collections.nCopies(Integer.parseInt(text), Optional.empty());
       }
       throw new UserError(
-          value.where(),
+          value.location(),
           "'seeds' must be a number of random seeds from 1 to 100000, or a list of seeds such as"
               + " [1, 0x2a]");
     }

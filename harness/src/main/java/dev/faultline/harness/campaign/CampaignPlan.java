@@ -6,8 +6,8 @@ import com.google.common.hash.Hashing;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.campaign.CampaignFile.Part;
-import dev.faultline.harness.campaign.CampaignFile.Part.Choice;
+import dev.faultline.harness.campaign.CampaignFile.MatrixEntry;
+import dev.faultline.harness.campaign.CampaignFile.MatrixEntry.Choice;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.docker.ServiceImages;
@@ -27,8 +27,8 @@ import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.results.campaign.Campaign;
+import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignText;
-import dev.faultline.results.campaign.Cell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,18 +64,18 @@ public final class CampaignPlan {
           UpgradeSettings.UPGRADE_TO);
 
   private static final int MAX_CELLS = 100_000;
-  private static final int MAX_PLACE_LENGTH = 80;
+  private static final int MAX_CONFIGURATION_NAME_LENGTH = 80;
 
-  private final Map<ScenarioKey<?>, String> stronger;
+  private final Map<ScenarioKey<?>, String> globalOverrides;
   private final Seed seed;
-  private final List<Cell> cells = new ArrayList<>();
-  private final Map<String, Scenario> provisional = new LinkedHashMap<>();
+  private final List<CampaignCell> cells = new ArrayList<>();
+  private final Map<String, Scenario> awaitingImageInspection = new LinkedHashMap<>();
 
   /** The names of the skipped configurations, by reason. */
   private final Map<String, List<String>> skipped = new LinkedHashMap<>();
 
   /** The reason for which the campaign is refused if every configuration is skipped. */
-  private @Nullable UserError firstRefusal;
+  private @Nullable UserError firstSkipError;
 
   private final Map<String, List<ContainerImage>> optionalImages = new LinkedHashMap<>();
   private final Set<String> fixedSeeds = new LinkedHashSet<>();
@@ -86,14 +86,14 @@ public final class CampaignPlan {
   private final boolean hasUpgradeEntries;
   private final IgnoredOptions ignored = new IgnoredOptions();
 
-  private CampaignPlan(CampaignFile file, Map<ScenarioKey<?>, String> stronger, Seed seed) {
+  private CampaignPlan(CampaignFile file, Map<ScenarioKey<?>, String> globalOverrides, Seed seed) {
     this.hasUpgradeEntries =
-        file.parts().stream()
-            .anyMatch(part ->
-                isUpgradeEntry(part.common())
-                    || part.axes().stream()
-                        .anyMatch(axis -> isUpgradeEntry(axis.getFirst().given())));
-    this.stronger = stronger;
+        file.entries().stream()
+            .anyMatch(entry ->
+                isUpgradeEntry(entry.common())
+                    || entry.axes().stream()
+                        .anyMatch(axis -> isUpgradeEntry(axis.getFirst().options())));
+    this.globalOverrides = globalOverrides;
     this.seed = seed;
   }
 
@@ -104,13 +104,16 @@ public final class CampaignPlan {
    * @param fixedSeeds the names of the cells whose seeds are listed in the file
    * @param warnings about options that have no effect on any run
    */
-  public record Planned(
-      List<Cell> cells, List<String> skipped, Set<String> fixedSeeds, List<String> warnings) {
+  public record PlannedRuns(
+      List<CampaignCell> cells,
+      List<String> skipped,
+      Set<String> fixedSeeds,
+      List<String> warnings) {
 
     /** Returns the checksums that must be unchanged when the campaign is resumed. */
     public Campaign.Inputs inputs() throws IOException {
       Hasher runs = Hashing.sha256().newHasher();
-      for (Cell cell : cells) {
+      for (CampaignCell cell : cells) {
         runs.putUnencodedChars(
             cell.name() + cell.options() + (fixedSeeds.contains(cell.name()) ? cell.seed() : ""));
       }
@@ -124,95 +127,100 @@ public final class CampaignPlan {
   /**
    * Expands {@code file} into cells.
    *
-   * @param stronger options that apply to all runs and override the file
+   * @param globalOverrides options that apply to all runs and override the file
    * @param seed the seed from which the runs' seeds are derived
    * @throws UserError if any configuration cannot be run
    */
-  public static Planned of(CampaignFile file, Map<ScenarioKey<?>, String> stronger, Seed seed) {
-    CampaignPlan plan = new CampaignPlan(file, stronger, seed);
-    for (Part part : file.parts()) {
-      plan.add(part, file.name());
+  public static PlannedRuns of(
+      CampaignFile file, Map<ScenarioKey<?>, String> globalOverrides, Seed seed) {
+    CampaignPlan plan = new CampaignPlan(file, globalOverrides, seed);
+    for (MatrixEntry entry : file.entries()) {
+      plan.add(entry, file.name());
     }
     List<String> warnings = plan.ignored.check();
     plan.skipUnavailableContainers();
     plan.inspectImages();
     plan.cells.sort(
-        Comparator.comparingInt(Cell::repetition)
+        Comparator.comparingInt(CampaignCell::repetition)
             .thenComparing(cell -> plan.positions.getOrDefault(cell.place(), 0))
             .thenComparing(
-                cell -> !cell.options().containsKey(UpgradeSettings.UPGRADE_TO.storedWord())));
-    if (plan.cells.isEmpty() && plan.firstRefusal != null) {
-      throw plan.firstRefusal;
+                cell -> !cell.options().containsKey(UpgradeSettings.UPGRADE_TO.storedName())));
+    if (plan.cells.isEmpty() && plan.firstSkipError != null) {
+      throw plan.firstSkipError;
     }
     List<String> skipped = new ArrayList<>();
-    plan.skipped.forEach(
-        (reason, places) -> skipped.add(CampaignText.configurations(places) + ": " + reason));
-    return new Planned(List.copyOf(plan.cells), skipped, plan.fixedSeeds, warnings);
+    plan.skipped.forEach((reason, configurations) ->
+        skipped.add(CampaignText.configurations(configurations) + ": " + reason));
+    return new PlannedRuns(List.copyOf(plan.cells), skipped, plan.fixedSeeds, warnings);
   }
 
   /** Inspects the images of compose files, now that every part is known to be valid. */
   private void inspectImages() {
-    provisional.replaceAll((unused, scenario) -> scenario.withInspectedImages(new ServiceImages()));
+    awaitingImageInspection.replaceAll(
+        (unused, scenario) -> scenario.withInspectedImages(new ServiceImages()));
     cells.replaceAll(cell -> {
-      Scenario settled = provisional.get(cell.place());
-      return settled == null
+      Scenario inspected = awaitingImageInspection.get(cell.place());
+      return inspected == null
           ? cell
-          : cell(cell.place(), cell.repetition(), Seed.parse(cell.seed()), settled, cell.options());
+          : cell(
+              cell.place(), cell.repetition(), Seed.parse(cell.seed()), inspected, cell.options());
     });
   }
 
-  private void add(Part part, String campaign) {
-    double runs = part.seeds().size();
-    for (List<Choice> axis : part.axes()) {
+  private void add(MatrixEntry entry, String campaign) {
+    double runs = entry.seeds().size();
+    for (List<Choice> axis : entry.axes()) {
       runs *= axis.size();
       ScenarioKey<?> key = axis.getFirst().key();
-      if (stronger.containsKey(key)) {
+      if (globalOverrides.containsKey(key)) {
         throw new UserError(
             "--" + key.word(),
-            "cannot be overridden, because the campaign's matrix sets it (" + part.where() + ")");
+            "cannot be overridden, because the campaign's matrix sets it ("
+                + entry.location()
+                + ")");
       }
     }
     if (runs + cells.size() > MAX_CELLS) {
       throw new UserError(
-          part.where(),
+          entry.location(),
           "a campaign can have at most "
               + MAX_CELLS
               + " runs; use fewer seeds or a smaller matrix");
     }
     int position = 0;
-    for (List<Choice> combination : Lists.cartesianProduct(part.axes())) {
-      add(part, combination, position++, campaign);
+    for (List<Choice> combination : Lists.cartesianProduct(entry.axes())) {
+      add(entry, combination, position++, campaign);
     }
   }
 
-  private void add(Part part, List<Choice> choices, int position, String campaign) {
-    GivenOptions given = part.common();
-    List<String> words = new ArrayList<>();
-    StringBuilder circumstances = new StringBuilder();
-    if (!part.name().isEmpty()) {
-      words.add(part.name());
+  private void add(MatrixEntry entry, List<Choice> choices, int position, String campaign) {
+    GivenOptions given = entry.common();
+    List<String> labels = new ArrayList<>();
+    StringBuilder seedLabel = new StringBuilder();
+    if (!entry.name().isEmpty()) {
+      labels.add(entry.name());
     }
     for (Choice choice : choices) {
-      given = given.overlaidWith(choice.given());
-      words.add(choice.word());
+      given = given.overlaidWith(choice.options());
+      labels.add(choice.label());
       if (!SYSTEM_KEYS.contains(choice.key())) {
         // Seeds derive from this text, so an alias must not change it.
-        circumstances.append(choice.key().storedText(choice.word())).append(' ');
+        seedLabel.append(choice.key().storedText(choice.label())).append(' ');
       }
     }
-    String place = words.isEmpty() ? campaign : String.join(".", words);
-    if (positions.putIfAbsent(place, position) != null) {
+    String configuration = labels.isEmpty() ? campaign : String.join(".", labels);
+    if (positions.putIfAbsent(configuration, position) != null) {
       throw new UserError(
-          part.where(),
+          entry.location(),
           "two configurations in the matrix are named '"
-              + place
+              + configuration
               + "'; give one of the matrix entries a 'name'");
     }
-    if (place.length() > MAX_PLACE_LENGTH) {
+    if (configuration.length() > MAX_CONFIGURATION_NAME_LENGTH) {
       throw new UserError(
-          part.where(),
+          entry.location(),
           "the configuration name '"
-              + place
+              + configuration
               + "' is too long; give the matrix entry a 'name' and fewer values");
     }
     Map<ScenarioKey<?>, String> overrides = overrides(given);
@@ -220,32 +228,33 @@ public final class CampaignPlan {
     Scenario scenario = Scenario.resolve(all);
     if (isUpgradeEntry(given) && scenario.upgrade().target().isEmpty()) {
       skip(
-          place,
+          configuration,
           "an upgrade test needs --upgrade-to",
           new UserError(
               "--upgrade-to", "is required, because this campaign has only upgrade tests"));
       return;
     }
-    if (stronger.containsKey(ClusterSettings.DEVIATION) && !supportsDeviation(scenario)) {
+    if (globalOverrides.containsKey(ClusterSettings.DEVIATION) && !supportsDeviation(scenario)) {
       skip(
-          place,
+          configuration,
           "the system does not have this deviation",
           new UserError(
               "--deviation",
               "no system in this campaign has the deviation '%s'; see 'list deviations'"
-                  .formatted(stronger.get(ClusterSettings.DEVIATION))));
+                  .formatted(globalOverrides.get(ClusterSettings.DEVIATION))));
       return;
     }
     // An image or an upgrade that the user asked for must be tested.
     boolean isOptional =
-        part.optional()
+        entry.optional()
             && scenario.cluster().kind() == ClusterKind.DOCKER
             && !overrides.containsKey(ClusterSettings.IMAGE)
             && scenario.upgrade().target().isEmpty();
     if (isOptional
-        && RunSetup.ask(scenario, system -> system.image(scenario.cluster().options()).isEmpty())) {
+        && RunSetup.querySystem(
+            scenario, system -> system.image(scenario.cluster().options()).isEmpty())) {
       String reason = "the system has no container image";
-      skip(place, reason, new UserError(part.where(), reason));
+      skip(configuration, reason, new UserError(entry.location(), reason));
       return;
     }
     Map<String, String> options = options(given, overrides, scenario);
@@ -253,38 +262,38 @@ public final class CampaignPlan {
     try (RunSetup setup = RunSetup.of(scenario)) {
       ignored.add(all, setup.request());
       IgnoredOptions.refusedKeys(all, setup.request())
-          .forEach(key -> options.remove(key.storedWord()));
+          .forEach(key -> options.remove(key.storedName()));
       if (isOptional) {
-        optionalImages.put(place, setup.request().images());
+        optionalImages.put(configuration, setup.request().images());
       }
     } catch (UserError e) {
       if (e instanceof UnusedBuildError && scenario.upgrade().target().isEmpty()) {
-        skip(place, e.what(), e);
+        skip(configuration, e.problem(), e);
         return;
       }
-      throw scenario.places().containsValue(e.where())
+      throw scenario.filePositions().containsValue(e.location())
               || e.getCause() instanceof EnvironmentException
           ? e
-          : new UserError("the runs of " + place, String.valueOf(e.getMessage()));
+          : new UserError("the runs of " + configuration, String.valueOf(e.getMessage()));
     }
 
-    if (scenario.provisional().isPresent()) {
-      provisional.put(place, scenario);
+    if (scenario.provisionalOptions().isPresent()) {
+      awaitingImageInspection.put(configuration, scenario);
     }
-    for (int repetition = 1; repetition <= part.seeds().size(); repetition++) {
-      Seed drawn = seed.fork(part.name() + ": " + circumstances + repetition);
-      Seed runSeed = part.seeds().get(repetition - 1).orElse(drawn);
-      cells.add(cell(place, repetition, runSeed, scenario, options));
-      if (part.seeds().get(repetition - 1).isPresent()) {
+    for (int repetition = 1; repetition <= entry.seeds().size(); repetition++) {
+      Seed derivedSeed = seed.fork(entry.name() + ": " + seedLabel + repetition);
+      Seed runSeed = entry.seeds().get(repetition - 1).orElse(derivedSeed);
+      cells.add(cell(configuration, repetition, runSeed, scenario, options));
+      if (entry.seeds().get(repetition - 1).isPresent()) {
         fixedSeeds.add(cells.getLast().name());
       }
     }
   }
 
-  private void skip(String place, String reason, UserError refusal) {
-    skipped.computeIfAbsent(reason, unused -> new ArrayList<>()).add(place);
-    if (firstRefusal == null) {
-      firstRefusal = refusal;
+  private void skip(String configuration, String reason, UserError error) {
+    skipped.computeIfAbsent(reason, unused -> new ArrayList<>()).add(configuration);
+    if (firstSkipError == null) {
+      firstSkipError = error;
     }
   }
 
@@ -298,11 +307,11 @@ public final class CampaignPlan {
    * only those are upgraded. The others test the new version alone, if they can run it.
    */
   private Map<ScenarioKey<?>, String> overrides(GivenOptions given) {
-    String target = stronger.get(UpgradeSettings.UPGRADE_TO);
+    String target = globalOverrides.get(UpgradeSettings.UPGRADE_TO);
     if (target == null || !hasUpgradeEntries || isUpgradeEntry(given)) {
-      return stronger;
+      return globalOverrides;
     }
-    Map<ScenarioKey<?>, String> overrides = new LinkedHashMap<>(stronger);
+    Map<ScenarioKey<?>, String> overrides = new LinkedHashMap<>(globalOverrides);
     overrides.keySet().removeAll(UpgradeSettings.KEYS);
     // These name the old version.
     overrides.remove(ClusterSettings.PROGRAM);
@@ -325,7 +334,7 @@ public final class CampaignPlan {
   private static boolean supportsDeviation(Scenario scenario) {
     Optional<String> deviation = scenario.cluster().options().deviation();
     return deviation.isEmpty()
-        || RunSetup.ask(
+        || RunSetup.querySystem(
             scenario,
             system ->
                 system.deviations().stream().anyMatch(bug -> bug.name().equals(deviation.get())));
@@ -333,7 +342,7 @@ public final class CampaignPlan {
 
   /** Skips the optional configurations whose engine or images are missing. Pulls nothing. */
   private void skipUnavailableContainers() {
-    optionalImages.forEach((place, images) -> {
+    optionalImages.forEach((configuration, images) -> {
       try {
         Engine engine = Engine.connect();
         for (ContainerImage image : images) {
@@ -344,9 +353,9 @@ public final class CampaignPlan {
           }
         }
       } catch (EnvironmentException e) {
-        cells.removeIf(cell -> cell.place().equals(place));
-        provisional.remove(place);
-        skip(place, e.what(), new UserError(e));
+        cells.removeIf(cell -> cell.place().equals(configuration));
+        awaitingImageInspection.remove(configuration);
+        skip(configuration, e.what(), new UserError(e));
       }
     });
   }
@@ -358,7 +367,7 @@ public final class CampaignPlan {
     for (ScenarioKey<?> key : scenario.allKeys()) {
       String override = overrides.get(key);
       (override == null ? given.text(key) : Optional.of(override))
-          .ifPresent(text -> options.put(key.storedWord(), key.storedText(text)));
+          .ifPresent(text -> options.put(key.storedName(), key.storedText(text)));
     }
     options.keySet().removeAll(List.of(Scenario.NAME.word(), Scenario.SEED.word()));
     if (scenario.system() instanceof SystemChoice.UserFile) {
@@ -385,11 +394,15 @@ public final class CampaignPlan {
     return options;
   }
 
-  private static Cell cell(
-      String place, int repetition, Seed seed, Scenario scenario, Map<String, String> options) {
+  private static CampaignCell cell(
+      String configuration,
+      int repetition,
+      Seed seed,
+      Scenario scenario,
+      Map<String, String> options) {
     ClusterSettings cluster = scenario.cluster();
-    return new Cell(
-        place,
+    return new CampaignCell(
+        configuration,
         repetition,
         seed.toString(),
         options,
@@ -397,11 +410,11 @@ public final class CampaignPlan {
             ? file.baseName()
             : cluster.system(),
         cluster.options().deviation().orElse(null),
-        cluster.kind().word(),
+        cluster.kind().label(),
         cluster.nodes(),
         scenario.workload(),
         scenario.faults().kinds().stream().map(FaultSpec::toString).toList(),
-        CampaignTime.expected(cluster.kind(), scenario.load().duration()).toNanos(),
+        CampaignTime.estimate(cluster.kind(), scenario.load().duration()).toNanos(),
         null,
         List.of());
   }

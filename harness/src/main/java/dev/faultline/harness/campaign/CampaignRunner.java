@@ -17,8 +17,8 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.campaign.Campaign;
+import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.Cell;
 import dev.faultline.results.campaign.RunOutcome;
 import dev.faultline.results.text.FullDisk;
 import dev.faultline.results.text.ShellCommand;
@@ -48,7 +48,7 @@ public final class CampaignRunner {
   private final CampaignDirectory directory;
   private final Set<String> fixedSeeds;
   private final Listener listener;
-  private final int atOnce;
+  private final int parallelism;
   private final RunSeries series = new RunSeries();
   private Campaign campaign;
 
@@ -58,9 +58,9 @@ public final class CampaignRunner {
      * Called when a run starts. Returns the listener that displays its progress.
      *
      * @param number the run's position, starting at 1
-     * @param of the number of runs in this shard of the campaign
+     * @param total the number of runs in this shard of the campaign
      */
-    default RunListener runBegins(int number, int of, Cell cell) {
+    default RunListener runStarted(int number, int total, CampaignCell cell) {
       return RunListener.SILENT;
     }
 
@@ -70,7 +70,7 @@ public final class CampaignRunner {
      * @param soFar the campaign, including the outcome of this run
      * @throws IOException if the outcome cannot be reported
      */
-    void runEnded(Cell cell, Campaign soFar) throws IOException;
+    void runEnded(CampaignCell cell, Campaign soFar) throws IOException;
   }
 
   /**
@@ -78,17 +78,17 @@ public final class CampaignRunner {
    *
    * @param campaign the campaign to execute; runs that already have an outcome are skipped
    * @param fixedSeeds the names of the cells whose seeds must not be replaced
-   * @param atOnce the number of runs to execute in parallel
+   * @param parallelism the number of runs to execute in parallel
    */
   public CampaignRunner(
       Campaign campaign,
       Set<String> fixedSeeds,
       CampaignDirectory directory,
       Listener listener,
-      int atOnce) {
+      int parallelism) {
     this.fixedSeeds = fixedSeeds;
     this.campaign = campaign;
-    this.atOnce = atOnce;
+    this.parallelism = parallelism;
     this.directory = directory;
     this.listener = listener;
   }
@@ -104,7 +104,7 @@ public final class CampaignRunner {
   public Campaign execute() throws IOException, EnvironmentException {
     campaign = campaign.endedAt(null);
     campaign.write(directory.json());
-    series.make(atOnce, atOnce, new Cells(campaign.shardCells()));
+    series.executeAll(parallelism, parallelism, new CellQueue(campaign.shardCells()));
     if (!series.isInterrupted()) {
       campaign = campaign.endedAt(Instant.now());
       campaign.write(directory.json());
@@ -118,15 +118,18 @@ public final class CampaignRunner {
   }
 
   /** Supplies the runs of this shard. */
-  private final class Cells implements RunSeries.Plan<Cell> {
+  private final class CellQueue implements RunSeries.Plan<CampaignCell> {
 
-    private final List<Cell> cells;
-    private final Set<String> begun = new HashSet<>();
-    private int at = -1;
+    private final List<CampaignCell> cells;
+    private final Set<String> startedCells = new HashSet<>();
+    private int cursor = -1;
 
-    Cells(List<Cell> cells) {
+    CellQueue(List<CampaignCell> cells) {
       this.cells = cells;
-      cells.stream().filter(cell -> cell.outcome() != null).map(Cell::name).forEach(begun::add);
+      cells.stream()
+          .filter(cell -> cell.outcome() != null)
+          .map(CampaignCell::name)
+          .forEach(startedCells::add);
     }
 
     /**
@@ -134,21 +137,21 @@ public final class CampaignRunner {
      * remaining time may fit after all.
      */
     @Override
-    public Optional<Callable<Optional<Cell>>> next() {
+    public Optional<Callable<Optional<CampaignCell>>> next() {
       for (int tried = 0; tried < cells.size(); tried++) {
-        at = (at + 1) % cells.size();
-        Cell cell = cells.get(at);
-        if (!begun.contains(cell.name()) && isTimeFor(cell)) {
-          begun.add(cell.name());
-          RunListener shown = listener.runBegins(at + 1, cells.size(), cell);
-          return Optional.of(() -> runUntilConclusive(cell, shown));
+        cursor = (cursor + 1) % cells.size();
+        CampaignCell cell = cells.get(cursor);
+        if (!startedCells.contains(cell.name()) && fitsTimeLimit(cell)) {
+          startedCells.add(cell.name());
+          RunListener runListener = listener.runStarted(cursor + 1, cells.size(), cell);
+          return Optional.of(() -> runUntilConclusive(cell, runListener));
         }
       }
       return Optional.empty();
     }
 
     @Override
-    public void take(Cell ended) throws IOException {
+    public void accept(CampaignCell ended) throws IOException {
       campaign = campaign.with(ended);
       campaign.write(directory.json());
       listener.runEnded(ended, campaign);
@@ -159,73 +162,78 @@ public final class CampaignRunner {
    * Returns whether {@code cell} is likely to finish within the time limit. The first run is always
    * executed.
    */
-  private boolean isTimeFor(Cell cell) {
+  private boolean fitsTimeLimit(CampaignCell cell) {
     Long budget = campaign.budgetNanos();
     if (budget == null) {
       return true;
     }
     long spent = 0;
-    long spentOnSuch = 0;
-    long expectedOfSuch = 0;
-    for (Cell made : campaign.cells()) {
-      for (RunOutcome outcome : made.attempts()) {
+    long spentOnSameCluster = 0;
+    long expectedOnSameCluster = 0;
+    for (CampaignCell other : campaign.cells()) {
+      for (RunOutcome outcome : other.attempts()) {
         // A replaced run must not cost another configuration its only run.
         spent +=
-            cell.repetition() > 1 || outcome.equals(made.outcome()) ? outcome.durationNanos() : 0;
-        boolean such = made.cluster().equals(cell.cluster());
-        spentOnSuch += such ? outcome.durationNanos() : 0;
-        expectedOfSuch += such ? made.expectedNanos() : 0;
+            cell.repetition() > 1 || outcome.equals(other.outcome()) ? outcome.durationNanos() : 0;
+        boolean isSameCluster = other.cluster().equals(cell.cluster());
+        spentOnSameCluster += isSameCluster ? outcome.durationNanos() : 0;
+        expectedOnSameCluster += isSameCluster ? other.expectedNanos() : 0;
       }
     }
-    double slowness = expectedOfSuch == 0 ? 1 : (double) spentOnSuch / expectedOfSuch;
-    return spent == 0 || spent + cell.expectedNanos() * slowness <= (double) budget * atOnce;
+    double slowness =
+        expectedOnSameCluster == 0 ? 1 : (double) spentOnSameCluster / expectedOnSameCluster;
+    return spent == 0 || spent + cell.expectedNanos() * slowness <= (double) budget * parallelism;
   }
 
   /**
    * Runs {@code cell}, and replaces its seed while the checkers return UNKNOWN. A violation, a
    * failed start and an internal error are final. Returns empty if the campaign was interrupted.
    */
-  private Optional<Cell> runUntilConclusive(Cell cell, RunListener shown) throws IOException {
-    Optional<RunOutcome> outcome = run(cell, shown);
+  private Optional<CampaignCell> runUntilConclusive(CampaignCell cell, RunListener runListener)
+      throws IOException {
+    Optional<RunOutcome> outcome = run(cell, runListener);
     Optional<Seed> next =
         outcome
             .filter(run -> run.directory() != null && !fixedSeeds.contains(cell.name()))
             .flatMap(run ->
-                RunSeries.replacement(
+                RunSeries.replacementSeed(
                     Seed.parse(cell.seed()),
                     ExitCode.ofStatus(run.exitCode()),
                     cell.replaced().size()));
     return next.isEmpty()
         ? outcome.map(cell::with)
-        : runUntilConclusive(cell.replacing(outcome.orElseThrow(), next.get().toString()), shown);
+        : runUntilConclusive(
+            cell.withRetry(outcome.orElseThrow(), next.get().toString()), runListener);
   }
 
-  private Optional<RunOutcome> run(Cell cell, RunListener shown) throws IOException {
+  private Optional<RunOutcome> run(CampaignCell cell, RunListener runListener) throws IOException {
     Instant started = Instant.now();
     long startedNanos = System.nanoTime();
     Scenario scenario = scenario(cell);
-    List<String> again = again(cell);
+    List<String> reproduceCommands = reproduceCommands(cell);
     ExitCode code;
-    String why;
-    String screen;
-    try (RunSetup preparation = RunSetup.of(scenario, directory.runs(), again)) {
+    String reason;
+    String details;
+    try (RunSetup setup = RunSetup.of(scenario, directory.runs(), reproduceCommands)) {
       if (series.isInterrupted()) {
         return Optional.empty();
       }
-      RunReport report = series.execute(new Run(preparation.request(), shown));
+      RunReport report = series.execute(new Run(setup.request(), runListener));
       return report.exitCode() == ExitCode.INTERRUPTED
           ? Optional.empty()
           : Optional.of(
               RunOutcome.of(
-                  report.finished(), directory.path(), again.isEmpty() ? null : again.getFirst()));
+                  report.finished(),
+                  directory.path(),
+                  reproduceCommands.isEmpty() ? null : reproduceCommands.getFirst()));
     } catch (EnvironmentException e) {
       code = ExitCode.NOT_READY;
-      why = e.what();
-      screen = String.valueOf(e.getMessage());
+      reason = e.what();
+      details = String.valueOf(e.getMessage());
     } catch (IOException e) {
       code = ExitCode.UNKNOWN;
-      why = FullDisk.named("the run's output was lost: " + e);
-      screen = why;
+      reason = FullDisk.withDiagnosis("the run's output was lost: " + e);
+      details = reason;
     } catch (UserError e) {
       throw e;
     } catch (RuntimeException e) {
@@ -233,20 +241,20 @@ public final class CampaignRunner {
       StringWriter trace = new StringWriter();
       e.printStackTrace(new PrintWriter(trace));
       code = ExitCode.INTERNAL_ERROR;
-      why = "internal error in Faultline: " + e;
-      screen = trace.toString();
+      reason = "internal error in Faultline: " + e;
+      details = trace.toString();
     }
     long nanos = System.nanoTime() - startedNanos;
     return series.isInterrupted()
         ? Optional.empty()
-        : Optional.of(RunOutcome.notChecked(code, why, screen, started, nanos));
+        : Optional.of(RunOutcome.notChecked(code, reason, details, started, nanos));
   }
 
   /** Returns the scenario of {@code cell}, named after the cell. */
-  static Scenario scenario(Cell cell) {
+  static Scenario scenario(CampaignCell cell) {
     Map<ScenarioKey<?>, String> options = new LinkedHashMap<>();
     for (Map.Entry<String, String> option : cell.options().entrySet()) {
-      options.put(Scenario.named(option.getKey()), option.getValue());
+      options.put(Scenario.keyNamed(option.getKey()), option.getValue());
     }
     options.put(Scenario.NAME, cell.name());
     options.put(Scenario.SEED, cell.seed());
@@ -257,20 +265,20 @@ public final class CampaignRunner {
    * Returns the command that reproduces {@code cell}. Returns none if it needs a plan, or files
    * outside the working directory, which another machine would not have at the same path.
    */
-  static List<String> again(Cell cell) {
+  static List<String> reproduceCommands(CampaignCell cell) {
     Map<String, String> options = new LinkedHashMap<>(cell.options());
     options.computeIfPresent(
         ClusterSettings.SYSTEM.word(),
         (key, system) ->
-            SystemFile.isNamedBy(system) ? ShellCommand.portable(Path.of(system)) : system);
+            SystemFile.isFilePath(system) ? ShellCommand.portablePath(Path.of(system)) : system);
     options.computeIfPresent(
         ClusterSettings.PLUGIN.word(),
         (key, jars) ->
             Arrays.stream(jars.split(","))
-                .map(jar -> ShellCommand.portable(Path.of(jar)))
+                .map(jar -> ShellCommand.portablePath(Path.of(jar)))
                 .collect(Collectors.joining(",")));
     options.computeIfPresent(
-        LoadSettings.COMMANDS.word(), (key, folder) -> ShellCommand.portable(Path.of(folder)));
+        LoadSettings.COMMANDS.word(), (key, folder) -> ShellCommand.portablePath(Path.of(folder)));
     String files =
         options.getOrDefault(ClusterSettings.SYSTEM.word(), "")
             + ","
@@ -281,9 +289,9 @@ public final class CampaignRunner {
         || options.containsKey(FaultSettings.PLAN.word())) {
       return List.of();
     }
-    List<String> words = new ArrayList<>(List.of("run"));
-    options.forEach((key, text) -> words.addAll(Scenario.named(key).arguments(text)));
-    words.addAll(List.of("--" + Scenario.SEED.word(), cell.seed()));
-    return List.of(ShellCommand.of(words));
+    List<String> arguments = new ArrayList<>(List.of("run"));
+    options.forEach((key, text) -> arguments.addAll(Scenario.keyNamed(key).arguments(text)));
+    arguments.addAll(List.of("--" + Scenario.SEED.word(), cell.seed()));
+    return List.of(ShellCommand.of(arguments));
   }
 }

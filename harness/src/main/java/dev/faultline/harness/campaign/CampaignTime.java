@@ -4,7 +4,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.plan.HumanDuration;
-import dev.faultline.results.campaign.Cell;
+import dev.faultline.results.campaign.CampaignCell;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,19 +32,20 @@ public final class CampaignTime {
   private CampaignTime() {}
 
   /** Returns the first run of each configuration. */
-  static List<Cell> firstRound(List<Cell> cells) {
+  static List<CampaignCell> firstRound(List<CampaignCell> cells) {
     return cells.stream().filter(cell -> cell.repetition() == 1).toList();
   }
 
   /** Estimates the time that one run of each configuration takes, one after another. */
-  public static Duration ofFirstRound(List<Cell> cells) {
-    return Duration.ofNanos(firstRound(cells).stream().mapToLong(Cell::expectedNanos).sum());
+  public static Duration estimateFirstRound(List<CampaignCell> cells) {
+    return Duration.ofNanos(
+        firstRound(cells).stream().mapToLong(CampaignCell::expectedNanos).sum());
   }
 
   /**
    * Estimates the real time that a run takes, including startup, healing, final reads and checking.
    */
-  static Duration expected(ClusterKind kind, Duration duration) {
+  static Duration estimate(ClusterKind kind, Duration duration) {
     return switch (kind) {
       case PROCESS -> duration.plusSeconds(15);
       case DOCKER, SSH, EXISTING -> duration.plusSeconds(30);
@@ -56,9 +57,9 @@ public final class CampaignTime {
    * Returns {@code cells} with their durations scaled down to fit into {@code time}, as far as
    * possible. No run is shortened to less than ten seconds, or three for each of its faults.
    */
-  public static List<Cell> shortened(List<Cell> cells, Duration time) {
-    long all = cells.stream().mapToLong(Cell::expectedNanos).sum();
-    double factor = (double) time.toNanos() / Math.max(1, all);
+  public static List<CampaignCell> shortenToFit(List<CampaignCell> cells, Duration time) {
+    long totalNanos = cells.stream().mapToLong(CampaignCell::expectedNanos).sum();
+    double factor = (double) time.toNanos() / Math.max(1, totalNanos);
     if (factor >= 1) {
       return cells;
     }
@@ -66,15 +67,15 @@ public final class CampaignTime {
     long overhead =
         firstRound(cells).stream()
             .mapToLong(cell ->
-                expected(CampaignRunner.scenario(cell).cluster().kind(), Duration.ZERO).toNanos())
+                estimate(CampaignRunner.scenario(cell).cluster().kind(), Duration.ZERO).toNanos())
             .sum();
     factor =
         Math.min(
             factor,
             (time.toNanos() * FIRST_ROUND_SHARE - overhead)
-                / Math.max(1, ofFirstRound(cells).toNanos() - overhead));
-    List<Cell> shorter = new ArrayList<>();
-    for (Cell cell : cells) {
+                / Math.max(1, estimateFirstRound(cells).toNanos() - overhead));
+    List<CampaignCell> shorter = new ArrayList<>();
+    for (CampaignCell cell : cells) {
       Map<String, String> options = new LinkedHashMap<>(cell.options());
       Scenario scenario = CampaignRunner.scenario(cell);
       Duration planned = scenario.load().duration();
@@ -85,8 +86,8 @@ public final class CampaignTime {
       if (duration.compareTo(planned) < 0) {
         options.put(LoadSettings.DURATION.word(), HumanDuration.format(duration));
       }
-      Duration least = duration.compareTo(planned) < 0 ? duration : planned;
-      shorter.add(cell.with(options, expected(scenario.cluster().kind(), least).toNanos()));
+      Duration effective = duration.compareTo(planned) < 0 ? duration : planned;
+      shorter.add(cell.with(options, estimate(scenario.cluster().kind(), effective).toNanos()));
     }
     return shorter;
   }

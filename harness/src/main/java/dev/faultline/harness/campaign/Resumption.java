@@ -2,7 +2,7 @@ package dev.faultline.harness.campaign;
 
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -23,20 +23,20 @@ public final class Resumption {
    * @param isSeedGiven whether the user chose the seed, which must then be the same too
    * @param notes receives the reason for not resuming
    */
-  public static Optional<Kept> find(
+  public static Optional<StoredCampaign> find(
       Campaign planned, boolean isSeedGiven, Path base, Consumer<String> notes) throws IOException {
-    Optional<Kept> last =
-        CampaignDirectory.before(planned, base).reversed().stream()
-            .filter(kept -> kept.campaign().shard().equals(planned.shard()))
+    Optional<StoredCampaign> last =
+        CampaignDirectory.earlierCampaigns(planned, base).reversed().stream()
+            .filter(stored -> stored.campaign().shard().equals(planned.shard()))
             .findFirst()
-            .filter(kept -> kept.campaign().ended() == null);
+            .filter(stored -> stored.campaign().ended() == null);
     if (last.isEmpty()) {
       notes.accept("no unfinished campaign in " + base + "; starting a new one");
       return last;
     }
     Optional<String> difference = difference(last.get().campaign(), planned, isSeedGiven);
-    difference.ifPresent(
-        what -> notes.accept("the unfinished campaign has " + what + "; starting a new one"));
+    difference.ifPresent(description ->
+        notes.accept("the unfinished campaign has " + description + "; starting a new one"));
     if (difference.isEmpty() && last.get().campaign().inputs() == null) {
       notes.accept(
           "an earlier release began this campaign, and did not record which build it tests");

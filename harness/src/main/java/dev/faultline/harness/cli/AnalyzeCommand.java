@@ -41,15 +41,15 @@ final class AnalyzeCommand extends FaultlineCommand {
       paramLabel = "FILE",
       description =
           "Log of an external chaos tool's faults. They replace any that were added to the history before.")
-  @Nullable Path chaos;
+  @Nullable Path chaosFile;
 
   @Option(names = "--json", description = "Print run.json instead of the summary.")
   boolean json;
 
   @Override
   public Integer call() throws IOException {
-    if (chaos != null) {
-      Reanalysis.addChaos(directory, chaos);
+    if (chaosFile != null) {
+      Reanalysis.addChaos(directory, chaosFile);
     }
     RunReport report =
         Reanalysis.of(directory, plugins, remark -> err().println("faultline: " + remark));

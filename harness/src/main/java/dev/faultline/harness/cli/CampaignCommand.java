@@ -11,18 +11,18 @@ import dev.faultline.harness.campaign.CampaignRunner;
 import dev.faultline.harness.campaign.CampaignTime;
 import dev.faultline.harness.campaign.Resumption;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
-import dev.faultline.harness.run.NotKeptException;
+import dev.faultline.harness.run.OutputDirectoryException;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.campaign.Campaign;
+import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignReports;
-import dev.faultline.results.campaign.Cell;
 import dev.faultline.results.campaign.Shard;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ShellCommand;
@@ -67,21 +67,21 @@ import picocli.CommandLine.Parameters;
     subcommands = {CampaignMergeCommand.class, CampaignTableCommand.class})
 final class CampaignCommand extends FaultlineCommand {
 
-  static final Path STANDARD = Path.of("results", "campaigns");
+  static final Path DEFAULT_DIRECTORY = Path.of("results", "campaigns");
 
   @Parameters(
       arity = "0..1",
       paramLabel = "CAMPAIGN",
       description =
           "A campaign file, or a built-in campaign: nightly, release, gallery (the built-in systems) or compare-with-etcd.")
-  @Nullable String named;
+  @Nullable String nameOrPath;
 
   @Option(
       names = "--time-limit",
       paramLabel = "TIME",
       description =
           "Time budget for the campaign. Runs are shortened to fit. Default: from the campaign file.")
-  @Nullable String time;
+  @Nullable String timeLimit;
 
   @Option(
       names = "--runs",
@@ -95,7 +95,7 @@ final class CampaignCommand extends FaultlineCommand {
       paramLabel = "N",
       description =
           "Number of runs in parallel. Each needs two idle cores, or one if simulated. Default: 1.")
-  int atOnce = 1;
+  int parallelism = 1;
 
   @Mixin ShardOptions shard = new ShardOptions();
 
@@ -122,34 +122,37 @@ final class CampaignCommand extends FaultlineCommand {
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
-    if (named == null) {
-      throw mistake(
+    if (nameOrPath == null) {
+      throw usageError(
           "specify a campaign file, a built-in campaign such as nightly, or the subcommand merge or table");
     }
     RunOutput screen = new RunOutput(err(), progress);
     output.check(this);
-    if (atOnce < 1) {
-      throw mistake("--threads must be at least 1, not " + atOnce);
+    if (parallelism < 1) {
+      throw usageError("--threads must be at least 1, not " + parallelism);
     }
     if (output.against != null && !Files.exists(output.against)) {
-      throw mistake("--against: " + output.against + " does not exist");
+      throw usageError("--against: " + output.against + " does not exist");
     }
-    AcceptedFindings accepted = AcceptedFindings.of(named);
-    CampaignFile file = file(named);
+    AcceptedFindings accepted = AcceptedFindings.of(nameOrPath);
+    CampaignFile file = file(nameOrPath);
     Map<ScenarioKey<?>, String> overrides = ScenarioOptions.commandLine(spec);
     Optional<Seed> givenSeed =
         Optional.ofNullable(overrides.remove(Scenario.SEED))
-            .map(text -> read("--seed", text, Seed::parse))
+            .map(text -> parseOption("--seed", text, Seed::parse))
             .or(file::seed);
     Seed seed = givenSeed.orElseGet(Seed::fresh);
     // Planning may contact Docker, so all options are read before it.
-    Shard part = shard.read(this);
-    Duration most = time == null ? null : read("--time-limit", time, HumanDuration::parse);
-    CampaignPlan.Planned plan = CampaignPlan.of(file, overrides, seed);
+    Shard selectedShard = shard.read(this);
+    Duration maxDuration =
+        timeLimit == null ? null : parseOption("--time-limit", timeLimit, HumanDuration::parse);
+    CampaignPlan.PlannedRuns plan = CampaignPlan.of(file, overrides, seed);
     plan.warnings().forEach(screen::note);
     plan.skipped().forEach(group -> screen.note("skipped " + group));
-    Campaign planned = schedule(file, plan, seed, part, most, screen).accepting(accepted.reasons());
-    Optional<Kept> unfinished =
+    Campaign planned =
+        schedule(file, plan, seed, selectedShard, maxDuration, screen)
+            .withAccepted(accepted.reasons());
+    Optional<StoredCampaign> unfinished =
         resume
             ? Resumption.find(planned, givenSeed.isPresent(), output.out, screen::note)
             : Optional.empty();
@@ -157,29 +160,33 @@ final class CampaignCommand extends FaultlineCommand {
         unfinished.isPresent() ? unfinished.get().directory() : create(planned);
     Campaign campaign =
         unfinished
-            .map(
-                kept -> kept.campaign().within(planned.budgetNanos()).accepting(planned.accepted()))
+            .map(stored ->
+                stored
+                    .campaign()
+                    .withBudget(planned.budgetNanos())
+                    .withAccepted(planned.accepted()))
             .orElse(planned);
-    List<Kept> earlier = output.earlier(campaign, screen);
+    List<StoredCampaign> earlier = output.earlierCampaigns(campaign, screen);
     try (var unused =
         directory
-            .hold()
+            .tryLock()
             .orElseThrow(() ->
                 new EnvironmentException(
                     "the campaign in " + directory.path() + " is still running",
                     "Wait for it to finish, or omit --resume to start another one."))) {
-      CampaignProgress shown = new CampaignProgress(screen, directory, earlier, atOnce > 1);
-      shown.begins(campaign);
+      CampaignProgress display = new CampaignProgress(screen, directory, earlier, parallelism > 1);
+      display.campaignStarted(campaign);
       CampaignRunner runner =
-          new CampaignRunner(campaign, plan.fixedSeeds(), directory, shown, atOnce);
+          new CampaignRunner(campaign, plan.fixedSeeds(), directory, display, parallelism);
       try (GracefulExit unused2 = new GracefulExit(runner::interrupt)) {
         Campaign ended = runner.execute();
-        CampaignComparison comparison = new CampaignComparison(new Kept(directory, ended), earlier);
+        CampaignComparison comparison =
+            new CampaignComparison(new StoredCampaign(directory, ended), earlier);
         CampaignReports.write(comparison);
-        print(output.screen(screen, comparison, accepted.file()));
+        print(output.render(screen, comparison, accepted.file()));
         boolean interrupted = ended.ended() == null;
         if (interrupted) {
-          err().println("to continue: " + ShellCommand.of(toGoOn()));
+          err().println("to continue: " + ShellCommand.of(resumeArguments()));
         } else {
           output.deleteOldRuns(screen, comparison);
         }
@@ -191,12 +198,13 @@ final class CampaignCommand extends FaultlineCommand {
   }
 
   /** Returns the command-line arguments that resume this campaign. */
-  private List<String> toGoOn() {
-    List<String> words = new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
+  private List<String> resumeArguments() {
+    List<String> arguments =
+        new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
     if (!resume) {
-      words.add("--resume");
+      arguments.add("--resume");
     }
-    return words;
+    return arguments;
   }
 
   private CampaignFile file(String name) throws IOException {
@@ -204,26 +212,29 @@ final class CampaignCommand extends FaultlineCommand {
     return seeds == null
         ? campaignFile
         : campaignFile.withSeeds(
-            read("--runs", seeds, text -> numberBetween(1, CampaignFile.MAX_SEEDS, text)));
+            parseOption("--runs", seeds, text -> numberBetween(1, CampaignFile.MAX_SEEDS, text)));
   }
 
   /** Fits the planned runs into the time limit, and warns if it cannot suffice. */
   private Campaign schedule(
       CampaignFile file,
-      CampaignPlan.Planned plan,
+      CampaignPlan.PlannedRuns plan,
       Seed seed,
-      Shard part,
-      @Nullable Duration most,
+      Shard selectedShard,
+      @Nullable Duration maxDuration,
       RunOutput screen)
       throws IOException {
 
-    List<Cell> cells = plan.cells();
+    List<CampaignCell> cells = plan.cells();
     Optional<Duration> budget = file.time();
-    if (most != null) {
-      budget = Optional.of(most);
-      cells = CampaignTime.shortened(cells, most.multipliedBy((long) part.of() * atOnce));
+    if (maxDuration != null) {
+      budget = Optional.of(maxDuration);
+      cells =
+          CampaignTime.shortenToFit(
+              cells, maxDuration.multipliedBy((long) selectedShard.of() * parallelism));
     }
-    Duration needed = CampaignTime.ofFirstRound(cells).dividedBy((long) part.of() * atOnce);
+    Duration needed =
+        CampaignTime.estimateFirstRound(cells).dividedBy((long) selectedShard.of() * parallelism);
     if (budget.filter(limit -> limit.compareTo(needed) < 0).isPresent()) {
       screen.note(
           "one run of each configuration takes about %s, more than the time limit; the campaign cannot pass unless all of them run"
@@ -238,7 +249,7 @@ final class CampaignCommand extends FaultlineCommand {
         Instant.now(),
         null,
         budget.map(Duration::toNanos).orElse(null),
-        part,
+        selectedShard,
         cells,
         Map.of(),
         plan.skipped(),
@@ -249,7 +260,7 @@ final class CampaignCommand extends FaultlineCommand {
     try {
       return CampaignDirectory.create(output.out, campaign);
     } catch (IOException e) {
-      throw new NotKeptException("campaign", output.out, e);
+      throw new OutputDirectoryException("campaign", output.out, e);
     }
   }
 }

@@ -3,7 +3,7 @@ package dev.faultline.harness.cli;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignMerge;
 import dev.faultline.results.campaign.CampaignReports;
 import java.io.IOException;
@@ -37,23 +37,23 @@ final class CampaignMergeCommand extends FaultlineCommand {
   @Override
   public Integer call() throws IOException {
     output.check(this);
-    List<Kept> parts = new ArrayList<>();
+    List<StoredCampaign> shards = new ArrayList<>();
     for (Path directory : directories) {
-      parts.add(CampaignDirectory.open(directory));
+      shards.add(CampaignDirectory.open(directory));
     }
     RunOutput screen = new RunOutput(err());
-    CampaignMerge merge = new CampaignMerge(parts);
-    Kept merged = merge.into(output.out);
+    CampaignMerge merge = new CampaignMerge(shards);
+    StoredCampaign merged = merge.writeTo(output.out);
     ShardOptions.reportMixedBuilds(
-        parts.stream()
-            .flatMap(part -> Stream.ofNullable(part.campaign().inputs()))
+        shards.stream()
+            .flatMap(shard -> Stream.ofNullable(shard.campaign().inputs()))
             .map(Campaign.Inputs::build),
         screen);
-    ShardOptions.reportMissing(merge.missing(), screen);
+    ShardOptions.reportMissing(merge.missingShards(), screen);
     CampaignComparison comparison =
-        new CampaignComparison(merged, output.earlier(merged.campaign(), screen));
+        new CampaignComparison(merged, output.earlierCampaigns(merged.campaign(), screen));
     CampaignReports.write(comparison);
-    print(output.screen(screen, comparison));
+    print(output.render(screen, comparison));
     output.deleteOldRuns(screen, comparison);
     return merged.campaign().exitCode().status();
   }

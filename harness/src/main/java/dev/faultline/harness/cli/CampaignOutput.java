@@ -1,10 +1,10 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.harness.campaign.OldRuns;
+import dev.faultline.harness.campaign.OldRunCleaner;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignReports;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
@@ -25,7 +25,7 @@ final class CampaignOutput {
       names = "--out",
       paramLabel = "DIR",
       description = "Directory for campaign results. Default: results/campaigns")
-  Path out = CampaignCommand.STANDARD;
+  Path out = CampaignCommand.DEFAULT_DIRECTORY;
 
   @Option(
       names = "--against",
@@ -53,16 +53,16 @@ final class CampaignOutput {
   boolean json;
 
   /** Returns the earlier campaigns to compare {@code campaign} with, oldest first. */
-  List<Kept> earlier(Campaign campaign, RunOutput screen) throws IOException {
+  List<StoredCampaign> earlierCampaigns(Campaign campaign, RunOutput screen) throws IOException {
     if (against != null && Files.isRegularFile(new CampaignDirectory(against).json())) {
       return List.of(CampaignDirectory.open(against));
     }
     if (against != null && !Files.isDirectory(against)) {
       throw new NoSuchFileException(against.toString());
     }
-    return CampaignDirectory.before(
+    return CampaignDirectory.earlierCampaigns(
         campaign,
-        CampaignDirectory.all(
+        CampaignDirectory.readAll(
             against == null ? out : against,
             damaged -> screen.note("ignoring an earlier campaign: " + damaged.getMessage())));
   }
@@ -73,45 +73,49 @@ final class CampaignOutput {
    */
   void check(FaultlineCommand command) {
     if (keep != null && keep < 1) {
-      throw command.mistake("--keep must be at least 1, not " + keep);
+      throw command.usageError("--keep must be at least 1, not " + keep);
     }
-    long unused = most();
+    long unused = maxBytes();
   }
 
-  private long most() {
-    return keepSize == null ? Long.MAX_VALUE : HistoryReadingOptions.bytes("--keep-size", keepSize);
+  private long maxBytes() {
+    return keepSize == null
+        ? Long.MAX_VALUE
+        : HistoryReadingOptions.parseBytes("--keep-size", keepSize);
   }
 
   void deleteOldRuns(RunOutput screen, CampaignComparison comparison) throws IOException {
     if (keep == null && keepSize == null) {
       return;
     }
-    long most = most();
-    OldRuns old =
-        new OldRuns(comparison, CampaignDirectory.before(comparison.now().campaign(), out));
-    OldRuns.Deleted deleted = old.delete(keep == null ? Integer.MAX_VALUE : keep, most);
+    long maxBytes = maxBytes();
+    OldRunCleaner cleaner =
+        new OldRunCleaner(
+            comparison, CampaignDirectory.earlierCampaigns(comparison.current().campaign(), out));
+    OldRunCleaner.Result deleted =
+        cleaner.delete(keep == null ? Integer.MAX_VALUE : keep, maxBytes);
     if (deleted.runs() > 0) {
       screen.line("deleted " + NumberText.count(deleted.runs(), "run") + " of earlier campaigns");
     }
-    if (deleted.leftBytes() > most) {
+    if (deleted.remainingBytes() > maxBytes) {
       screen.note(
           ("the campaigns still use %s, more than --keep-size %s, because the latest campaign's"
                   + " runs, runs that show a finding, and all campaign reports are kept")
-              .formatted(NumberText.bytes(deleted.leftBytes()), keepSize));
+              .formatted(NumberText.bytes(deleted.remainingBytes()), keepSize));
     }
   }
 
   /** Returns the final output, which names {@code acceptedFile} as the place to accept findings. */
-  String screen(RunOutput output, CampaignComparison comparison, Path acceptedFile)
+  String render(RunOutput output, CampaignComparison comparison, Path acceptedFile)
       throws IOException {
     return json
-        ? Files.readString(comparison.now().directory().json())
+        ? Files.readString(comparison.current().directory().json())
         : CampaignReports.screen(comparison, output.style(), acceptedFile);
   }
 
-  String screen(RunOutput output, CampaignComparison comparison) throws IOException {
+  String render(RunOutput output, CampaignComparison comparison) throws IOException {
     return json
-        ? Files.readString(comparison.now().directory().json())
+        ? Files.readString(comparison.current().directory().json())
         : CampaignReports.screen(comparison, output.style());
   }
 }

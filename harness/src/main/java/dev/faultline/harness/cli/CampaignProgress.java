@@ -4,11 +4,11 @@ import dev.faultline.harness.campaign.CampaignRunner;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.results.campaign.Campaign;
+import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignReports;
-import dev.faultline.results.campaign.Cell;
 import dev.faultline.results.campaign.RunOutcome;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
@@ -27,36 +27,39 @@ final class CampaignProgress implements CampaignRunner.Listener {
    * Minimum interval between report updates. Several simulated runs can finish per second, and the
    * reports of a large campaign are slow to write.
    */
-  private static final long EVERY_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long REPORT_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final RunOutput screen;
   private final CampaignDirectory directory;
-  private final List<Kept> earlier;
-  private final boolean several;
-  private long writtenNanos = System.nanoTime() - EVERY_NANOS;
+  private final List<StoredCampaign> earlier;
+  private final boolean isParallel;
+  private long lastReportNanos = System.nanoTime() - REPORT_INTERVAL_NANOS;
 
   /**
    * Creates the progress display.
    *
-   * @param several whether runs execute in parallel; if so, each line names its run and there is no
-   *     live view
+   * @param isParallel whether runs execute in parallel; if so, each line names its run and there is
+   *     no live view
    */
   CampaignProgress(
-      RunOutput screen, CampaignDirectory directory, List<Kept> earlier, boolean several) {
-    this.several = several;
+      RunOutput screen,
+      CampaignDirectory directory,
+      List<StoredCampaign> earlier,
+      boolean isParallel) {
+    this.isParallel = isParallel;
     this.screen = screen;
     this.directory = directory;
     this.earlier = earlier;
   }
 
-  void begins(Campaign campaign) {
+  void campaignStarted(Campaign campaign) {
     int runs = campaign.shardCells().size();
     screen.progress(
         "%s: %s%s%s%s; seed %s; results in %s"
             .formatted(
                 campaign.name(),
                 NumberText.count(runs, "run"),
-                campaign.shard().whole() ? "" : ", shard " + campaign.shard(),
+                campaign.shard().unsharded() ? "" : ", shard " + campaign.shard(),
                 campaign.outcomes().isEmpty()
                     ? ""
                     : ", " + campaign.outcomes().size() + " already done",
@@ -72,28 +75,31 @@ final class CampaignProgress implements CampaignRunner.Listener {
    * two seconds.
    */
   @Override
-  public RunListener runBegins(int number, int of, Cell cell) {
-    screen.progress("run " + number + " of " + of + "  " + cell.name() + "  seed " + cell.seed());
-    return screen.mode() == ProgressMode.live && !several ? screen.listener() : RunListener.SILENT;
+  public RunListener runStarted(int number, int total, CampaignCell cell) {
+    screen.progress(
+        "run " + number + " of " + total + "  " + cell.name() + "  seed " + cell.seed());
+    return screen.mode() == ProgressMode.live && !isParallel
+        ? screen.listener()
+        : RunListener.SILENT;
   }
 
   @Override
-  public void runEnded(Cell cell, Campaign soFar) throws IOException {
+  public void runEnded(CampaignCell cell, Campaign soFar) throws IOException {
     cell.replaced()
         .forEach(attempt ->
             screen.progress("    UNKNOWN, replaced with another seed  " + attempt.sentence()));
     RunOutcome outcome = Objects.requireNonNull(cell.outcome());
     screen.progress(
         "    "
-            + (several ? cell.name() + "  " : "")
+            + (isParallel ? cell.name() + "  " : "")
             + outcome.verdict()
             + (soFar.accepts(cell) ? ", accepted" : "")
             + "  "
             + outcome.sentence());
     long now = System.nanoTime();
-    if (now - writtenNanos >= EVERY_NANOS) {
-      writtenNanos = now;
-      CampaignReports.write(new CampaignComparison(new Kept(directory, soFar), earlier));
+    if (now - lastReportNanos >= REPORT_INTERVAL_NANOS) {
+      lastReportNanos = now;
+      CampaignReports.write(new CampaignComparison(new StoredCampaign(directory, soFar), earlier));
     }
   }
 }

@@ -30,7 +30,7 @@ final class CampaignTableCommand extends FaultlineCommand {
       arity = "0..1",
       paramLabel = "DIR",
       description = "Directory of the campaign. Default: results/campaigns/latest.")
-  Path directory = CampaignCommand.STANDARD.resolve(RunDirectory.LATEST);
+  Path directory = CampaignCommand.DEFAULT_DIRECTORY.resolve(RunDirectory.LATEST);
 
   @Option(
       names = "--into",
@@ -45,7 +45,7 @@ final class CampaignTableCommand extends FaultlineCommand {
     if (page == null) {
       print(table.toString());
     } else {
-      Files.writeString(page, table.into(Files.readString(page)));
+      Files.writeString(page, table.insertInto(Files.readString(page)));
     }
     return ExitCode.VALID.status();
   }

@@ -1,9 +1,9 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckOutcome;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
-import dev.faultline.checkers.Judgement;
 import dev.faultline.checkers.automatic.DeclaredGuarantee;
 import dev.faultline.checkers.automatic.SpecialModels;
 import dev.faultline.checkers.history.HistoryFolder;
@@ -12,11 +12,11 @@ import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cli.HistoryReadingOptions.ModelNames;
 import dev.faultline.harness.run.Checkers;
-import dev.faultline.harness.run.StoredGuarantee;
+import dev.faultline.harness.run.StoredRunChecker;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.CheckJson;
-import dev.faultline.results.CyclePictures;
+import dev.faultline.results.CycleDiagrams;
 import dev.faultline.results.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -122,7 +122,7 @@ final class CheckCommand extends FaultlineCommand {
       names = "--order",
       description =
           "Also print the order that explains a valid history: a linearization of each key, or the commit order of transactions.")
-  boolean order;
+  boolean showsOrder;
 
   @Option(names = "--within-key", hidden = true, description = "Ignored.")
   boolean withinKey;
@@ -142,12 +142,12 @@ final class CheckCommand extends FaultlineCommand {
       new RunOutput(err()).note("--within-key is ignored: each key is checked by one thread");
     }
     if (export != null) {
-      HistoryCheck.refuseExport(export, files);
+      HistoryCheck.validateExport(export, files);
     }
-    HistoryCheck check = check(asked());
+    HistoryCheck check = newCheck(requestedChecker());
     List<ExitCode> codes = new ArrayList<>();
     for (Path file : files) {
-      codes.add(judgeSafely(file, check));
+      codes.add(checkFileSafely(file, check));
     }
     return ExitCode.worst(codes).status();
   }
@@ -155,10 +155,10 @@ final class CheckCommand extends FaultlineCommand {
   /**
    * Returns the checker that the options select, or null if it must be detected from the history.
    */
-  private @Nullable Checker asked() {
+  private @Nullable Checker requestedChecker() {
     if (transactions != null) {
-      refuseForTransactions();
-      transactions.showsOrder = order;
+      rejectNonTransactionOptions();
+      transactions.showsOrder = showsOrder;
       return transactions.checker();
     }
     String name = checker == null ? Checkers.LINEARIZABLE : checker;
@@ -178,40 +178,41 @@ final class CheckCommand extends FaultlineCommand {
         : new LinearizabilityChecker(Checkers.model(model, plugins));
   }
 
-  private HistoryCheck check(@Nullable Checker asked) {
-    if (order
+  private HistoryCheck newCheck(@Nullable Checker requestedChecker) {
+    if (showsOrder
         && transactions == null
-        && asked != null
-        && !(asked instanceof LinearizabilityChecker)) {
+        && requestedChecker != null
+        && !(requestedChecker instanceof LinearizabilityChecker)) {
       throw new UserError(
-          "--order", "requires the linearizable or transactions checker, not " + asked.name());
+          "--order",
+          "requires the linearizable or transactions checker, not " + requestedChecker.name());
     }
     return new HistoryCheck(
         reading.format(),
         reading.order(),
         reading.members(),
         new LinkedHashSet<>(keys),
-        asked,
-        order,
+        requestedChecker,
+        showsOrder,
         export,
         budget());
   }
 
   /** Rejects options that have no effect when checking transactions. */
-  private void refuseForTransactions() {
-    String useless = null;
+  private void rejectNonTransactionOptions() {
+    String inapplicable = null;
     if (checker != null && !checker.equals(Checkers.TRANSACTIONS)) {
-      useless = "--checker";
+      inapplicable = "--checker";
     } else if (!model.equals(AUTOMATIC)) {
-      useless = "--model";
+      inapplicable = "--model";
     } else if (!keys.isEmpty()) {
-      useless = "--keys";
+      inapplicable = "--keys";
     }
-    if (useless != null) {
+    if (inapplicable != null) {
       throw new UserError(
-          useless,
+          inapplicable,
           "cannot be used when checking transactions"
-              + (useless.equals("--model") ? "; use --consistency-model instead" : ""));
+              + (inapplicable.equals("--model") ? "; use --consistency-model instead" : ""));
     }
   }
 
@@ -219,12 +220,12 @@ final class CheckCommand extends FaultlineCommand {
     long bytes =
         memory == null
             ? Budget.standard().memoryBytes()
-            : HistoryReadingOptions.bytes("--memory", memory);
+            : HistoryReadingOptions.parseBytes("--memory", memory);
     try {
       Duration time = HumanDuration.parse(timeout);
       return new Budget(time, bytes);
     } catch (PlanException e) {
-      throw new UserError("--check-time", e.advice());
+      throw new UserError("--check-time", e.messageWithRemedy());
     }
   }
 
@@ -232,25 +233,29 @@ final class CheckCommand extends FaultlineCommand {
    * Checks one file. No failure, not even a bug in a checker or model, keeps the other files from
    * being checked.
    */
-  private ExitCode judgeSafely(Path file, HistoryCheck check) {
+  private ExitCode checkFileSafely(Path file, HistoryCheck check) {
     long startNanos = System.nanoTime();
     try {
-      return judge(file, check);
+      return checkFile(file, check);
     } catch (ReadDeadline.ExpiredException e) {
-      String name = check.asked() == null ? "automatic" : check.asked().name();
+      String name =
+          check.requestedChecker() == null ? "automatic" : check.requestedChecker().name();
       CheckResult result =
-          new Judgement(
+          new CheckOutcome(
                   List.of(), "", e.getMessage() + "; give the check more time with --check-time")
-              .by(name, startNanos);
+              .toResult(name, startNanos);
       showSafely(
           file,
-          new HistoryCheck.Checked(OptionalLong.of(result.elapsedNanos()), result, null, null));
+          new HistoryCheck.Result(OptionalLong.of(result.elapsedNanos()), result, null, null));
       return ExitCode.UNKNOWN;
     } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
-      if (ErrorReport.isShortage(e)) {
+      if (ErrorReport.isResourceExhaustion(e)) {
         printError(
             file,
-            file + ": " + ErrorReport.rootOf(e) + "; raise FAULTLINE_HEAP, ulimit -n or ulimit -u");
+            file
+                + ": "
+                + ErrorReport.rootCause(e)
+                + "; raise FAULTLINE_HEAP, ulimit -n or ulimit -u");
         return ExitCode.NOT_READY;
       }
       printError(
@@ -265,17 +270,17 @@ final class CheckCommand extends FaultlineCommand {
    * Checks one file or run directory. A read error is reported and returned as an exit code, so
    * that the remaining files are still checked.
    */
-  private ExitCode judge(Path file, HistoryCheck check) {
-    boolean open =
+  private ExitCode checkFile(Path file, HistoryCheck check) {
+    boolean isAutomatic =
         model.equals(AUTOMATIC)
             && checker == null
-            && (transactions == null || transactions.onlyDraws());
-    if (!open || !Files.isDirectory(file)) {
-      return judgeAs(file, check);
+            && (transactions == null || transactions.hasOnlySvgOption());
+    if (!isAutomatic || !Files.isDirectory(file)) {
+      return checkFileWith(file, check);
     }
-    try (@Nullable StoredGuarantee promise =
-        StoredGuarantee.beyondHistory(file, plugins).orElse(null)) {
-      return judgeAs(file, check(promise == null ? null : promise.checker()));
+    try (@Nullable StoredRunChecker guarantee =
+        StoredRunChecker.ifHistoryInsufficient(file, plugins).orElse(null)) {
+      return checkFileWith(file, newCheck(guarantee == null ? null : guarantee.checker()));
     } catch (IOException | UserError e) {
       return failure(
           file,
@@ -285,34 +290,34 @@ final class CheckCommand extends FaultlineCommand {
     }
   }
 
-  private ExitCode judgeAs(Path file, HistoryCheck check) {
+  private ExitCode checkFileWith(Path file, HistoryCheck check) {
     try (CheckProgressPrinter display = new CheckProgressPrinter(err(), file);
-        HistorySource given =
+        HistorySource source =
             ReadDeadline.within(check.budget().time(), () -> HistorySource.open(file, reading))) {
       try {
         HistoryCheck chosen =
-            transactions == null || (transactions.onlyDraws() && Files.isDirectory(file))
+            transactions == null || (transactions.hasOnlySvgOption() && Files.isDirectory(file))
                 ? check
-                : check(transactions.checker(given.file(), reading.format()));
-        HistoryCheck.Checked checked =
-            chosen.check(given, display).with(watches(file), check.budget());
+                : newCheck(transactions.checker(source.file(), reading.format()));
+        HistoryCheck.Result checked =
+            chosen.check(source, display).withWatches(watchFiles(file), check.budget());
         display.close();
-        noteDeclaredModels(given, checked);
-        showSafely(given.name(), checked);
+        noteDeclaredModels(source, checked);
+        showSafely(source.name(), checked);
         return ExitCode.of(checked.result().verdict());
       } catch (IOException | UserError e) {
-        return failure(given.name(), e, given.inWordsOfTheUser(ErrorReport.text(e)));
+        return failure(source.name(), e, source.withOriginalName(ErrorReport.text(e)));
       }
     } catch (IOException e) {
       return failure(file, e, ErrorReport.text(e));
     }
   }
 
-  private void noteDeclaredModels(HistorySource given, HistoryCheck.Checked checked)
+  private void noteDeclaredModels(HistorySource source, HistoryCheck.Result checked)
       throws IOException {
     if (checked.result().checker().equals(Checkers.TRANSACTIONS)
-        && (transactions == null || !transactions.namesGuarantee())) {
-      List<String> models = DeclaredGuarantee.of(given.file()).models();
+        && (transactions == null || !transactions.specifiesGuarantee())) {
+      List<String> models = DeclaredGuarantee.of(source.file()).models();
       if (!models.isEmpty()) {
         new RunOutput(err())
             .note(
@@ -323,15 +328,15 @@ final class CheckCommand extends FaultlineCommand {
   }
 
   /**
-   * Returns the files of recorded watch responses if {@code given} is a report directory of etcd's
+   * Returns the files of recorded watch responses if {@code source} is a report directory of etcd's
    * robustness tests, or else an empty list.
    */
-  static List<Path> watches(Path given) throws IOException {
-    return Files.isDirectory(given) ? HistoryFolder.watches(given) : List.of();
+  static List<Path> watchFiles(Path source) throws IOException {
+    return Files.isDirectory(source) ? HistoryFolder.watchFiles(source) : List.of();
   }
 
   /** Prints a result. The verdict comes first, and stands even if its evidence cannot be shown. */
-  private void showSafely(Path file, HistoryCheck.Checked checked) {
+  private void showSafely(Path file, HistoryCheck.Result checked) {
     try {
       show(file, checked);
     } catch (IOException | RuntimeException | VirtualMachineError e) {
@@ -344,20 +349,21 @@ final class CheckCommand extends FaultlineCommand {
     }
   }
 
-  private void show(Path file, HistoryCheck.Checked checked) throws IOException {
+  private void show(Path file, HistoryCheck.Result checked) throws IOException {
     if (json) {
-      boolean truncated = checked.cutOffAfter() != null;
+      boolean truncated = checked.truncatedAfter() != null;
       out().println(CheckJson.line(file, truncated, checked.readNanos(), checked.result()));
     } else {
-      String asked = model.equals(AUTOMATIC) ? null : model;
+      String requestedModel = model.equals(AUTOMATIC) ? null : model;
       new CheckScreen(out(), RunOutput.columns())
-          .show(file, checked, CheckScreen.hint(asked, checked));
+          .show(file, checked, CheckScreen.hint(requestedModel, checked));
     }
     if (transactions != null && transactions.svg != null) {
       String prefix = files.size() > 1 ? file.getFileName() + "-" : "";
-      List<Path> drawn = CyclePictures.write(transactions.svg, prefix, List.of(checked.result()));
+      List<Path> pictures =
+          CycleDiagrams.write(transactions.svg, prefix, List.of(checked.result()));
       if (!json) {
-        drawn.forEach(picture -> out().println("  picture " + picture));
+        pictures.forEach(picture -> out().println("  picture " + picture));
       }
     }
   }

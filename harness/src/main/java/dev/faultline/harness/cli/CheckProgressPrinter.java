@@ -14,15 +14,15 @@ import java.util.concurrent.TimeUnit;
  */
 final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
 
-  private static final Duration EVERY = Duration.ofSeconds(5);
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private final PrintWriter err;
   private final Path file;
   private final long startNanos = System.nanoTime();
-  private final ScheduledExecutorService clock =
+  private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("check-display").factory());
-  private final Thread interrupted =
+  private final Thread shutdownHook =
       Thread.ofPlatform().name("check-interrupted").unstarted(this::printInterrupted);
 
   private volatile int done;
@@ -32,10 +32,10 @@ final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
     this.err = err;
     this.file = file;
     var unused =
-        clock.scheduleAtFixedRate(
-            this::print, EVERY.toSeconds(), EVERY.toSeconds(), TimeUnit.SECONDS);
+        timer.scheduleAtFixedRate(
+            this::print, INTERVAL.toSeconds(), INTERVAL.toSeconds(), TimeUnit.SECONDS);
     try {
-      Runtime.getRuntime().addShutdownHook(interrupted);
+      Runtime.getRuntime().addShutdownHook(shutdownHook);
     } catch (IllegalStateException unused2) {
       // The JVM is already shutting down, and the previous file's hook has reported that.
     }
@@ -50,9 +50,9 @@ final class CheckProgressPrinter implements CheckProgress, AutoCloseable {
   /** Stops printing progress and removes the shutdown hook. Idempotent. */
   @Override
   public void close() {
-    var unused = clock.shutdownNow();
+    var unused = timer.shutdownNow();
     try {
-      Runtime.getRuntime().removeShutdownHook(interrupted);
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException unused2) {
       // The JVM is already shutting down, so the hook cannot be removed.
     }

@@ -41,7 +41,7 @@ record CheckScreen(PrintWriter out, int width) {
    * A width that disables wrapping, so that a program reading the output finds each sentence on one
    * line.
    */
-  static final int ENDLESS = Integer.MAX_VALUE;
+  static final int UNLIMITED_WIDTH = Integer.MAX_VALUE;
 
   /**
    * Maximum number of transactional violations shown. Such histories often contain several kinds.
@@ -55,18 +55,21 @@ record CheckScreen(PrintWriter out, int width) {
    * Maximum number of operations printed in full in linearizations. Above it, only their positions
    * in the history are printed.
    */
-  private static final int MAX_IN_ORDER = 50;
+  private static final int MAX_LISTED_OPERATIONS = 50;
 
   /**
    * Prints the result of checking {@code file}, including {@code hint} as advice to the user unless
    * it is null.
    */
-  void show(Path file, HistoryCheck.Checked checked, @Nullable String hint) {
+  void show(Path file, HistoryCheck.Result checked, @Nullable String hint) {
     CheckResult result = checked.result();
     String summary = result.summary();
     wrap(
         result.verdict().word() + "  ",
-        ScreenText.unbroken(file.toString()) + ": " + summary + end(checked.cutOffAfter()));
+        ScreenText.nonBreaking(file.toString())
+            + ": "
+            + summary
+            + truncationNote(checked.truncatedAfter()));
     if (result.verdict() instanceof Verdict.Unknown(String reason) && !summary.contains(reason)) {
       wrap("  ", reason);
     }
@@ -82,14 +85,14 @@ record CheckScreen(PrintWriter out, int width) {
     }
   }
 
-  private static String end(@Nullable Integer cutOffAfter) {
-    if (cutOffAfter == null) {
+  private static String truncationNote(@Nullable Integer truncatedAfter) {
+    if (truncatedAfter == null) {
       return "";
     }
-    return cutOffAfter < 0
+    return truncatedAfter < 0
         ? "; the file is truncated within its first event"
         : "; the file is truncated after event "
-            + cutOffAfter
+            + truncatedAfter
             + ", so later events were not checked";
   }
 
@@ -98,7 +101,7 @@ record CheckScreen(PrintWriter out, int width) {
     for (Finding finding : violations.stream().limit(1).toList()) {
       showClaim(summary, finding);
       evidence.lines(finding, "with --json", width).forEach(out::println);
-      if (finding.is(RulesChecker.Breach.WRONG_ANSWER)) {
+      if (finding.is(RulesChecker.RuleAnomaly.WRONG_ANSWER)) {
         finding.lines().forEach(line -> wrap("  ", line));
       }
     }
@@ -137,17 +140,19 @@ record CheckScreen(PrintWriter out, int width) {
         ScreenText.fold("    " + ((Json.Text) line).value(), width).forEach(out::println);
       }
     } else if (details.get("orders") instanceof Json.Obj(Map<String, Json> orders)) {
-      long operations = orders.values().stream().mapToLong(order -> places(order).size()).sum();
+      long operations = orders.values().stream().mapToLong(order -> positions(order).size()).sum();
       orders.forEach((key, order) -> {
-        List<Integer> places = places(order);
-        String lead = "  order" + (key.isEmpty() ? "" : " of " + key) + ":";
-        if (operations <= MAX_IN_ORDER && history != null && holds(history, places)) {
-          out.println(lead);
+        List<Integer> positions = positions(order);
+        String prefix = "  order" + (key.isEmpty() ? "" : " of " + key) + ":";
+        if (operations <= MAX_LISTED_OPERATIONS
+            && history != null
+            && containsAll(history, positions)) {
+          out.println(prefix);
           new FindingEvidence(history)
-              .inOrder(places)
+              .operationLines(positions)
               .forEach(line -> ScreenText.fold(line, width).forEach(out::println));
         } else {
-          out.println(lead + " " + JsonWriter.toString(order));
+          out.println(prefix + " " + JsonWriter.toString(order));
         }
       });
     }
@@ -167,57 +172,60 @@ record CheckScreen(PrintWriter out, int width) {
   }
 
   /**
-   * Returns whether {@code places} is non-empty and {@code history} contains the events at all of
-   * those positions. A history that was checked in parts retains only the evidence for violations.
+   * Returns whether {@code positions} is non-empty and {@code history} contains the events at all
+   * of those positions. A history that was checked in parts retains only the evidence for
+   * violations.
    */
-  private static boolean holds(History history, List<Integer> places) {
-    return !places.isEmpty() && places.stream().allMatch(place -> history.indexOf(place) >= 0);
+  private static boolean containsAll(History history, List<Integer> positions) {
+    return !positions.isEmpty()
+        && positions.stream().allMatch(position -> history.indexOf(position) >= 0);
   }
 
-  private static List<Integer> places(Json order) {
-    List<Integer> places = new ArrayList<>();
+  private static List<Integer> positions(Json order) {
+    List<Integer> positions = new ArrayList<>();
     if (order instanceof Json.Array(List<Json> values)) {
       for (Json value : values) {
-        if (value instanceof Json.Int(long place)) {
-          places.add(Math.toIntExact(place));
+        if (value instanceof Json.Int(long position)) {
+          positions.add(Math.toIntExact(position));
         }
       }
     }
-    return places;
+    return positions;
   }
 
-  private void wrap(String lead, String text) {
-    ScreenText.wrap(lead, text, width).forEach(out::println);
+  private void wrap(String prefix, String text) {
+    ScreenText.wrap(prefix, text, width).forEach(out::println);
   }
 
   /**
    * Returns advice on which model or workload to select when the verdict is UNKNOWN for lack of a
    * suitable one, or null if there is no such advice.
    *
-   * @param asked the model that the user specified, or null if it was detected from the history
+   * @param requestedModel the model that the user specified, or null if it was detected from the
+   *     history
    */
-  static @Nullable String hint(@Nullable String asked, HistoryCheck.Checked checked) {
+  static @Nullable String hint(@Nullable String requestedModel, HistoryCheck.Result checked) {
     if (!(checked.result().verdict() instanceof Verdict.Unknown)) {
       return null;
     }
-    if (asked == null) {
+    if (requestedModel == null) {
       return checked.result().details().members().get(CombinedVerdict.CANDIDATES)
               instanceof Json.Obj(Map<String, Json> candidates)
-          ? misspelt(checked.history()).map(hint -> hint + " Otherwise ").orElse("")
-              + choice(candidates)
+          ? spellingHint(checked.history()).map(hint -> hint + " Otherwise ").orElse("")
+              + modelChoiceHint(candidates)
           : null;
     }
     History history = checked.history();
-    return Models.named(asked).isEmpty() || history == null
+    return Models.named(requestedModel).isEmpty() || history == null
         ? null
-        : instead(Models.named(asked).orElseThrow(), history);
+        : alternativeModelHint(Models.named(requestedModel).orElseThrow(), history);
   }
 
   /**
    * Returns a "did you mean" hint if the history calls an unknown function whose name is close to a
    * known one.
    */
-  private static Optional<String> misspelt(@Nullable History history) {
+  private static Optional<String> spellingHint(@Nullable History history) {
     Set<String> called = new TreeSet<>();
     for (int i = 0; history != null && i < history.size(); i++) {
       if (history.process(i) >= 0) {
@@ -225,7 +233,7 @@ record CheckScreen(PrintWriter out, int width) {
       }
     }
     return called.stream()
-        .filter(f -> !Synonyms.names().contains(Synonyms.usual(f)))
+        .filter(f -> !Synonyms.names().contains(Synonyms.canonical(f)))
         .flatMap(f ->
             NearestName.of(f.toLowerCase(Locale.ROOT), Synonyms.names())
                 .map(name -> "did you mean '" + name + "' instead of '" + f + "'?")
@@ -233,7 +241,7 @@ record CheckScreen(PrintWriter out, int width) {
         .findFirst();
   }
 
-  private static String choice(Map<String, Json> candidates) {
+  private static String modelChoiceHint(Map<String, Json> candidates) {
     return candidates.isEmpty()
         ? "choose a model with --model (see 'list models'), or write a custom model"
         : candidates.entrySet().stream()
@@ -249,17 +257,17 @@ record CheckScreen(PrintWriter out, int width) {
   }
 
   /**
-   * Suggests another model, or a spelling correction, if {@code asked} does not support every
-   * operation in the history. Returns null if there is no suggestion.
+   * Suggests another model, or a spelling correction, if {@code requestedModel} does not support
+   * every operation in the history. Returns null if there is no suggestion.
    */
-  private static @Nullable String instead(Model<?> asked, History history) {
+  private static @Nullable String alternativeModelHint(Model<?> requestedModel, History history) {
     for (int i = 0; i < history.size(); i++) {
       if (history.type(i) == EventType.INVOKE) {
         Call call = new Call(history.f(i), history.value(i), Json.NULL, Call.Answer.UNKNOWN);
-        if (Models.problem(asked, call, history.process(i)) != null) {
+        if (Models.problem(requestedModel, call, history.process(i)) != null) {
           List<String> fitting = Recogniser.recognise(history).names();
           return fitting.isEmpty()
-              ? misspelt(history).orElse(null)
+              ? spellingHint(history).orElse(null)
               : "its operations look like those of %s: omit --model, or use %s"
                   .formatted(fitting.getFirst(), option(fitting.getFirst()));
         }

@@ -26,19 +26,19 @@ final class CheckShortcut {
     CheckCommand command = new CheckCommand();
     List<Path> files = new ArrayList<>();
     Set<String> options = new HashSet<>();
-    for (Iterator<String> words = arguments.iterator(); words.hasNext(); ) {
-      String word = words.next();
-      if (isPlain(word)) {
+    for (Iterator<String> remaining = arguments.iterator(); remaining.hasNext(); ) {
+      String argument = remaining.next();
+      if (isPositional(argument)) {
         try {
-          files.add(Path.of(word));
+          files.add(Path.of(argument));
         } catch (InvalidPathException unused) {
           return null;
         }
-      } else if (!options.add(word)) {
+      } else if (!options.add(argument)) {
         return null;
-      } else if (word.equals("--json")) {
+      } else if (argument.equals("--json")) {
         command.json = true;
-      } else if (!words.hasNext() || !set(command, word, words.next())) {
+      } else if (!remaining.hasNext() || !set(command, argument, remaining.next())) {
         return null;
       }
     }
@@ -56,7 +56,7 @@ final class CheckShortcut {
         return false;
       }
     }
-    return isPlain(value) && !value.contains(",");
+    return isPositional(value) && !value.contains(",");
   }
 
   private static TransactionCheckOptions transactions(CheckCommand command) {
@@ -66,8 +66,8 @@ final class CheckShortcut {
     return command.transactions;
   }
 
-  /** Returns whether {@code word} is neither an option nor a file of arguments. */
-  private static boolean isPlain(String word) {
-    return !word.startsWith("-") && !word.startsWith("@");
+  /** Returns whether {@code argument} is neither an option nor a file of arguments. */
+  private static boolean isPositional(String argument) {
+    return !argument.startsWith("-") && !argument.startsWith("@");
   }
 }

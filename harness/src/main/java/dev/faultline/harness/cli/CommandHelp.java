@@ -30,7 +30,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 record CommandHelp(CommandSpec command) {
 
   /** The options that most users of a command need, in the order in which they are shown. */
-  private static final Map<String, List<String>> COMMON =
+  private static final Map<String, List<String>> COMMON_OPTIONS =
       ImmutableMap.of(
           "faultline run", options("system cluster workload faults nodes duration seed file"),
           "faultline hunt",
@@ -60,7 +60,7 @@ record CommandHelp(CommandSpec command) {
   private static int width() {
     return RunOutput.isTerminal()
         ? Math.clamp(RunOutput.columns(), MIN_WIDTH, MAX_WIDTH)
-        : TerminalWidth.STANDARD;
+        : TerminalWidth.DEFAULT_COLUMNS;
   }
 
   String usage() {
@@ -127,7 +127,7 @@ record CommandHelp(CommandSpec command) {
 
   /** Returns the visible arguments and options under their headings, the common ones first. */
   SequencedMap<String, List<ArgSpec>> sections() {
-    List<String> common = COMMON.getOrDefault(command.qualifiedName(), List.of());
+    List<String> common = COMMON_OPTIONS.getOrDefault(command.qualifiedName(), List.of());
     String ungrouped = common.isEmpty() ? "Options" : "More options";
     SequencedMap<String, List<ArgSpec>> sections = new LinkedHashMap<>();
     sections.put("Arguments", List.copyOf(command.positionalParameters()));
@@ -190,7 +190,7 @@ record CommandHelp(CommandSpec command) {
   }
 
   private static String withUnbrokenDefault(String description) {
-    return description.replace("Default: ", ScreenText.unbroken("Default: "));
+    return description.replace("Default: ", ScreenText.nonBreaking("Default: "));
   }
 
   private static void addParagraph(String paragraph, int width, List<String> lines) {

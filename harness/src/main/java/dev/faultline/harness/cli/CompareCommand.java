@@ -7,7 +7,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compare.ComparedSystem;
 import dev.faultline.harness.compare.ComparisonPlan;
 import dev.faultline.harness.compare.ComparisonRunner;
-import dev.faultline.harness.run.NotKeptException;
+import dev.faultline.harness.run.OutputDirectoryException;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -69,12 +69,12 @@ final class CompareCommand extends FaultlineCommand {
   private static final int MAX_SYSTEMS = 4;
   private static final int MAX_RUNS = 1_000;
   private static final String AUTO = "auto";
-  private static final int FEWEST = 3;
+  private static final int DEFAULT_ROUNDS = 3;
 
   /**
    * Default number of runs for simulated unmodified servers, whose bugs rarely show in a few runs.
    */
-  private static final int ROUNDS_OF_A_HUNT = 12;
+  private static final int DEFAULT_SIMULATED_ROUNDS = 12;
 
   @Option(
       names = "--systems",
@@ -117,9 +117,9 @@ final class CompareCommand extends FaultlineCommand {
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
-    check();
+    validateOptions();
     RunOutput screen = new RunOutput(err(), options.progress);
-    GivenOptions given = ScenarioOptions.given(ScenarioOptions.commandLine(spec), options.file);
+    GivenOptions given = ScenarioOptions.load(ScenarioOptions.commandLine(spec), options.file);
     SlowdownLimits limits = limits(given);
     ComparisonPlan plan =
         ComparisonPlan.of(systems.stream().map(ComparedSystem::parse).toList(), given);
@@ -128,10 +128,11 @@ final class CompareCommand extends FaultlineCommand {
           spec); // One JVM for all runs, so classes are loaded and compiled once.
     }
     plan.checkOptions(given).forEach(screen::note);
-    int rounds = runs == null && plan.areHunted() ? ROUNDS_OF_A_HUNT : rounds();
+    int rounds = runs == null && plan.variesScenarios() ? DEFAULT_SIMULATED_ROUNDS : rounds();
     Path directory = directory(plan.name());
-    Progress shown = new Progress(screen, new ComparePage(), directory);
-    ComparisonRunner runner = new ComparisonRunner(plan, rounds, AUTO.equals(runs), limits, shown);
+    Progress progress = new Progress(screen, new ComparePage(), directory);
+    ComparisonRunner runner =
+        new ComparisonRunner(plan, rounds, AUTO.equals(runs), limits, progress);
     screen.progress("comparing " + String.join(", ", plan.names()) + "; seed " + plan.seed());
     try (GracefulExit unused = new GracefulExit(runner::interrupt)) {
       Optional<SystemComparison> comparison = runner.execute(directory.resolve("runs"));
@@ -154,45 +155,46 @@ final class CompareCommand extends FaultlineCommand {
           "--fail-if-slower",
           "the simulator does not model CPU or write time, so a slower version would pass; use another --cluster");
     }
-    List<String> functions = RunSetup.askWorkload(Scenario.resolve(given), Workload::functions);
+    List<String> functions = RunSetup.queryWorkload(Scenario.resolve(given), Workload::functions);
     SlowdownLimits limits =
-        read("--fail-if-slower", failIfSlower, text -> SlowdownLimits.parse(text, functions));
-    return new SlowdownLimits(limits.most(), strict);
+        parseOption(
+            "--fail-if-slower", failIfSlower, text -> SlowdownLimits.parse(text, functions));
+    return new SlowdownLimits(limits.maxFactors(), strict);
   }
 
-  private void check() {
+  private void validateOptions() {
     if (systems.size() < 2 || systems.size() > MAX_SYSTEMS) {
-      throw mistake("--systems requires two to four systems, such as raft,etcd");
+      throw usageError("--systems requires two to four systems, such as raft,etcd");
     }
     int rounds = rounds();
     if (AUTO.equals(runs) && failIfSlower == null) {
-      throw mistake("--runs auto requires --fail-if-slower, which determines when to stop");
+      throw usageError("--runs auto requires --fail-if-slower, which determines when to stop");
     }
     if (strict && failIfSlower == null) {
-      throw mistake("--strict requires --fail-if-slower");
+      throw usageError("--strict requires --fail-if-slower");
     }
     if (failIfSlower != null && rounds == 1) {
-      throw mistake(
+      throw usageError(
           "--fail-if-slower needs --runs 2 or more, because one run cannot distinguish a slowdown from noise");
     }
   }
 
   private int rounds() {
     if (runs == null || runs.equals(AUTO)) {
-      return FEWEST;
+      return DEFAULT_ROUNDS;
     }
     int rounds = runs.matches("\\d{1,4}") ? Integer.parseInt(runs) : 0;
     if (rounds < 1 || rounds > MAX_RUNS) {
-      throw mistake("--runs must be a number between 1 and " + MAX_RUNS + ", or auto");
+      throw usageError("--runs must be a number between 1 and " + MAX_RUNS + ", or auto");
     }
     return rounds;
   }
 
   private Path directory(String name) throws EnvironmentException {
     try {
-      return RunDirectory.createUnused(out, name, Instant.now());
+      return RunDirectory.createUniqueAsLatest(out, name, Instant.now());
     } catch (IOException e) {
-      throw new NotKeptException("comparison", out, e);
+      throw new OutputDirectoryException("comparison", out, e);
     }
   }
 
@@ -203,13 +205,13 @@ final class CompareCommand extends FaultlineCommand {
       implements ComparisonRunner.Listener {
 
     @Override
-    public RunListener warmUpBegins() {
+    public RunListener warmUpStarted() {
       screen.progress("warming up  10 s without faults, not compared");
       return RunListener.SILENT;
     }
 
     @Override
-    public RunListener runBegins(int round, int rounds, String system, Scenario scenario) {
+    public RunListener runStarted(int round, int rounds, String system, Scenario scenario) {
       screen.progress(
           "run " + round + " of " + rounds + "  " + system + "  seed " + scenario.seed());
       return screen.listener();
@@ -222,9 +224,9 @@ final class CompareCommand extends FaultlineCommand {
       page.write(directory.resolve(PAGE), soFar);
       screen.progress(
           switch (run) {
-            case ComparedRun.Judged judged ->
-                "    " + judged.summary().verdict() + "  " + judged.directory();
-            case ComparedRun.NotStarted not -> "    not started: " + not.reason();
+            case ComparedRun.Checked checked ->
+                "    " + checked.summary().verdict() + "  " + checked.directory();
+            case ComparedRun.NotStarted notStarted -> "    not started: " + notStarted.reason();
           });
     }
   }

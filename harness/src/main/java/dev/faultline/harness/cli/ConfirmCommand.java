@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
     })
 final class ConfirmCommand extends FaultlineCommand {
 
-  private static final long PROGRESS_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long PROGRESS_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 
   @Parameters(paramLabel = "RUN", description = "Directory of an INVALID run, or 'latest'.")
   Path run = Path.of(RunDirectory.LATEST);
@@ -101,7 +101,7 @@ final class ConfirmCommand extends FaultlineCommand {
       names = "--time-limit",
       paramLabel = "TIME",
       description = "When to stop, even if the evidence is still weak. Default: 10m.")
-  String time = "10m";
+  String timeLimit = "10m";
 
   @Option(
       names = "--runs",
@@ -114,12 +114,12 @@ final class ConfirmCommand extends FaultlineCommand {
       paramLabel = "DIR",
       description =
           "Directory in which a failing run of the new build is stored, and 'latest' is looked up. Default: results/runs.")
-  Path out = HuntCommand.STANDARD_RUNS;
+  Path out = HuntCommand.DEFAULT_RUNS_DIRECTORY;
 
   @Option(names = "--json", description = "Print the result as one JSON object.")
   boolean json;
 
-  private long progressNanos = System.nanoTime();
+  private long lastProgressNanos = System.nanoTime();
 
   /**
    * The JSON output.
@@ -140,32 +140,32 @@ final class ConfirmCommand extends FaultlineCommand {
   @Override
   public Integer call() throws IOException, EnvironmentException {
     if (runs < 1) {
-      throw mistake("--runs must be at least 1");
+      throw usageError("--runs must be at least 1");
     }
-    Duration limit = read("--time-limit", time, HumanDuration::parse);
+    Duration limit = parseOption("--time-limit", timeLimit, HumanDuration::parse);
     StoredFinding finding =
         StoredFinding.read(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
     RunDirectory original = finding.report().directory();
     GivenOptions recorded = finding.candidate().options();
-    GivenOptions after = recorded.overlaidWith(GivenOptions.ofOptions(changes()));
+    GivenOptions newOptions = recorded.overlaidWith(GivenOptions.ofOptions(changes()));
     if (finding.isSimulated()
         && (PatchedJvmCommand.isNeededFor(finding.scenario())
-            || PatchedJvmCommand.isNeededFor(Scenario.resolve(after)))) {
+            || PatchedJvmCommand.isNeededFor(Scenario.resolve(newOptions)))) {
       return PatchedJvmCommand.run(spec);
     }
     NearbyRuns nearby = new NearbyRuns(finding.scenario(), finding.candidate().plan());
     RunOutput output = new RunOutput(err());
-    Optional<GivenOptions> before = oldBuild(recorded, nearby, original, output);
+    Optional<GivenOptions> oldOptions = oldBuild(recorded, nearby, original, output);
     output.line("confirming a fix for: " + finding.report().summary().reason());
 
-    CompletableFuture<Boolean> end = new CompletableFuture<>();
-    end.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
+    CompletableFuture<Boolean> stopSignal = new CompletableFuture<>();
+    stopSignal.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
     FindingKind kind = FindingKind.allIn(finding.report().results()).getFirst();
-    Confirmation confirmation = new Confirmation(kind, nearby, Optional.of(out), end);
+    Confirmation confirmation = new Confirmation(kind, nearby, Optional.of(out), stopSignal);
     confirmation.addOriginal(finding.outcome());
-    try (GracefulExit unused = new GracefulExit(() -> end.complete(true))) {
+    try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(true))) {
       FailureRates rates =
-          confirmation.compare(before, after, runs, soFar -> showProgress(soFar, output));
+          confirmation.compare(oldOptions, newOptions, runs, soFar -> showProgress(soFar, output));
       confirmation
           .movedFailpoints()
           .forEach((id, sites) ->
@@ -207,16 +207,16 @@ final class ConfirmCommand extends FaultlineCommand {
   private Optional<GivenOptions> oldBuild(
       GivenOptions recorded, NearbyRuns nearby, RunDirectory original, RunOutput output)
       throws IOException {
-    GivenOptions before =
+    GivenOptions oldOptions =
         oldProgram == null ? recorded : recorded.with(ClusterSettings.PROGRAM, oldProgram);
     List<String> changed;
     Scenario first =
-        Scenario.resolve(before.overlaidWith(GivenOptions.ofOptions(nearby.options(0))));
+        Scenario.resolve(oldOptions.overlaidWith(GivenOptions.ofOptions(nearby.options(0))));
     try (RunSetup setup = RunSetup.of(first)) {
       changed = ProgramChecksums.read(original).missingFrom(ProgramChecksums.of(setup.request()));
     }
     if (changed.isEmpty() && changes().isEmpty() && oldProgram == null) {
-      throw mistake(
+      throw usageError(
           "the run's programs have not changed; name the new build with --program, --image, --system, --plugin or --arguments");
     }
     if (!changed.isEmpty()) {
@@ -225,26 +225,26 @@ final class ConfirmCommand extends FaultlineCommand {
               ? changed.getFirst() + " has changed since the run, so only the new build is tested"
               : "the run was recorded with a different " + changed.getFirst());
     }
-    return changed.isEmpty() || oldProgram != null ? Optional.of(before) : Optional.empty();
+    return changed.isEmpty() || oldProgram != null ? Optional.of(oldOptions) : Optional.empty();
   }
 
   private void showProgress(FailureRates rates, RunOutput output) {
-    if (System.nanoTime() - progressNanos >= PROGRESS_NANOS) {
-      progressNanos = System.nanoTime();
+    if (System.nanoTime() - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
+      lastProgressNanos = System.nanoTime();
       output.line("  " + rates.describe());
     }
   }
 
   private static String json(FailureRates rates, FindingKind kind, Optional<RunDirectory> failure) {
-    return JsonFiles.text(
+    return JsonFiles.toJson(
         new Document(
             1,
-            rates.exitCode().word(),
+            rates.exitCode().label(),
             rates.conclusion(),
             kind.toString(),
-            rates.before().orElse(null),
-            rates.after(),
-            failure.map(directory -> ShellCommand.portable(directory.path())).orElse(null)));
+            rates.oldBuild().orElse(null),
+            rates.newBuild(),
+            failure.map(directory -> ShellCommand.portablePath(directory.path())).orElse(null)));
   }
 
   private static void listViolations(Tally build, ResultScreen screen) {
@@ -256,13 +256,13 @@ final class ConfirmCommand extends FaultlineCommand {
   private static String screen(
       FailureRates rates, Optional<RunDirectory> failure, RunDirectory original, RunOutput output) {
     ResultScreen screen =
-        new ResultScreen(output.style(), rates.exitCode().word(), rates.conclusion());
-    screen.text("old build", rates.before().map(Tally::describe).orElse("not available"));
-    rates.before().ifPresent(old -> listViolations(old, screen));
-    screen.text("new build", rates.after().describe());
-    listViolations(rates.after(), screen);
+        new ResultScreen(output.style(), rates.exitCode().label(), rates.conclusion());
+    screen.text("old build", rates.oldBuild().map(Tally::describe).orElse("not available"));
+    rates.oldBuild().ifPresent(old -> listViolations(old, screen));
+    screen.text("new build", rates.newBuild().describe());
+    listViolations(rates.newBuild(), screen);
     return screen.endWith(
         failure.isPresent() ? "report" : "original",
-        ShellCommand.portable(failure.orElse(original).reportHtml()));
+        ShellCommand.portablePath(failure.orElse(original).reportHtml()));
   }
 }

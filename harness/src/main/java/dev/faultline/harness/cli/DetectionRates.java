@@ -31,7 +31,7 @@ public record DetectionRates(SequencedMap<String, Rate> byBug) {
 
   /** Returns the measurements that are bundled with this version of Faultline. */
   public static DetectionRates measured() {
-    return parse(ResourceText.beside(DetectionRates.class, "detection.tsv"));
+    return parse(ResourceText.read(DetectionRates.class, "detection.tsv"));
   }
 
   static DetectionRates parse(String text) {
@@ -53,7 +53,7 @@ public record DetectionRates(SequencedMap<String, Rate> byBug) {
     return text.toString();
   }
 
-  public long expected(long runs) {
+  public long expectedBugsFound(long runs) {
     return Math.round(
         byBug.values().stream()
             .mapToDouble(rate -> 1 - Math.pow(1 - (double) rate.found / rate.runs, (double) runs))

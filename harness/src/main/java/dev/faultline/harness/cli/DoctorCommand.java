@@ -2,9 +2,9 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.cluster.FailingDisks;
+import dev.faultline.harness.cluster.DiskFaultSupport;
 import dev.faultline.harness.docker.Engine;
-import dev.faultline.harness.doctor.Control;
+import dev.faultline.harness.doctor.ControlRun;
 import dev.faultline.harness.doctor.Diagnosis;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.process.ProcessTree;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code faultline doctor}: checks this machine for Faultline's requirements and explains how to
- * meet those that are missing. Given a system, it runs the {@linkplain Control controls} of its
+ * meet those that are missing. Given a system, it runs the {@linkplain ControlRun controls} of its
  * set-up instead.
  */
 @Command(
@@ -66,7 +66,7 @@ final class DoctorCommand extends FaultlineCommand {
    * The Java version required to simulate unmodified servers. Earlier releases of Java 25 can
    * corrupt memory.
    */
-  private static final Runtime.Version BEST_JAVA = Runtime.Version.parse("25.0.3");
+  private static final Runtime.Version RECOMMENDED_JAVA = Runtime.Version.parse("25.0.3");
 
   private static final long MIN_FREE_BYTES = 1L << 30;
 
@@ -77,7 +77,7 @@ final class DoctorCommand extends FaultlineCommand {
           "Results directory to check for write access and free space, and to store the controls in. Default: results/runs.")
   Path out = Path.of("results", "runs");
 
-  record Finding(Level level, String what, String remedy) {}
+  record RequirementStatus(Level level, String description, String remedy) {}
 
   enum Level {
     OK,
@@ -93,8 +93,8 @@ final class DoctorCommand extends FaultlineCommand {
 
   private int runControls(GivenOptions given) throws IOException, EnvironmentException {
     boolean isExisting = Scenario.resolve(given).cluster().kind() == ClusterKind.EXISTING;
-    for (Control control : Control.values()) {
-      if (control == Control.DATA_LOSS && isExisting) {
+    for (ControlRun control : ControlRun.values()) {
+      if (control == ControlRun.DATA_LOSS && isExisting) {
         line("skipped", "Faultline never erases the data of an existing cluster.");
         return ExitCode.VALID.status();
       }
@@ -107,7 +107,7 @@ final class DoctorCommand extends FaultlineCommand {
     return ExitCode.VALID.status();
   }
 
-  private ExitCode runControl(Control control, GivenOptions given)
+  private ExitCode runControl(ControlRun control, GivenOptions given)
       throws IOException, EnvironmentException {
     try (RunSetup setup = RunSetup.of(Scenario.resolve(control.applyTo(given)), out, List.of())) {
       line("control", control.expectation() + " …");
@@ -121,13 +121,13 @@ final class DoctorCommand extends FaultlineCommand {
             Diagnosis.of(control, report.verdict(), report.history(), report.results());
         line(
             diagnosis.passed() ? "ok" : "failed",
-            report.exitCode().word()
+            report.exitCode().label()
                 + ": "
                 + Objects.requireNonNullElse(
                     report.summary().reason(), report.results().getFirst().summary()));
         diagnosis.advice().forEach(advice -> line(diagnosis.passed() ? "note" : "advice", advice));
         if (!diagnosis.passed()) {
-          out().println("report    " + ShellCommand.portable(report.directory().reportHtml()));
+          out().println("report    " + ShellCommand.portablePath(report.directory().reportHtml()));
         }
         return diagnosis.passed() ? ExitCode.VALID : ExitCode.NOT_READY;
       }
@@ -141,23 +141,23 @@ final class DoctorCommand extends FaultlineCommand {
   }
 
   private int checkMachine() {
-    List<Finding> findings = new ArrayList<>();
-    findings.add(java(Runtime.version()));
-    findings.add(signals());
-    findings.add(writable("results", out));
-    findings.add(writable("cleanup records", RunLedger.directory()));
-    findings.add(space());
-    findings.add(program(EtcdSystem.PROGRAM, "needed for --system etcd without Docker"));
+    List<RequirementStatus> findings = new ArrayList<>();
+    findings.add(checkJava(Runtime.version()));
+    findings.add(checkSignals());
+    findings.add(checkWritable("results", out));
+    findings.add(checkWritable("cleanup records", RunLedger.directory()));
+    findings.add(checkFreeSpace());
+    findings.add(checkProgram(EtcdSystem.PROGRAM, "needed for --system etcd without Docker"));
     findings.add(
-        program(
+        checkProgram(
             new Program("etcdctl", "Debian: apt-get install etcd-client"),
             "useful for querying a node manually"));
-    findings.add(engine());
-    findings.add(disks());
-    findings.add(linuxPrograms());
+    findings.add(checkContainerEngine());
+    findings.add(checkDiskFaults());
+    findings.add(checkLinuxSimulator());
     int width = RunOutput.columns();
-    for (Finding finding : findings) {
-      line(finding.level().name().toLowerCase(Locale.ROOT), finding.what());
+    for (RequirementStatus finding : findings) {
+      line(finding.level().name().toLowerCase(Locale.ROOT), finding.description());
       if (finding.level() != Level.OK) {
         ScreenText.wrap(" ".repeat(12), finding.remedy(), width).forEach(out()::println);
       }
@@ -171,108 +171,113 @@ final class DoctorCommand extends FaultlineCommand {
     return ready ? ExitCode.VALID.status() : ExitCode.NOT_READY.status();
   }
 
-  static Finding java(Runtime.Version version) {
+  static RequirementStatus checkJava(Runtime.Version version) {
     if (version.feature() < MIN_JAVA) {
-      return new Finding(
+      return new RequirementStatus(
           Level.MISSING,
           "Java " + version + " is older than " + MIN_JAVA,
           NodePrograms.JAVA_REMEDY);
     }
-    if (version.feature() != BEST_JAVA.feature()) {
-      return new Finding(
+    if (version.feature() != RECOMMENDED_JAVA.feature()) {
+      return new RequirementStatus(
           Level.OPTIONAL,
           "Java "
               + version
               + " works, but simulating unmodified servers such as ZooKeeper requires Java 25",
           NodePrograms.JAVA_REMEDY);
     }
-    return version.compareToIgnoreOptional(BEST_JAVA) < 0
-        ? new Finding(
+    return version.compareToIgnoreOptional(RECOMMENDED_JAVA) < 0
+        ? new RequirementStatus(
             Level.MISSING,
             "Java " + version + " can corrupt memory (JDK-8377811); this is fixed in 25.0.3",
             NodePrograms.JAVA_REMEDY)
-        : new Finding(Level.OK, "Java " + version, "");
+        : new RequirementStatus(Level.OK, "Java " + version, "");
   }
 
-  private static Finding signals() {
+  private static RequirementStatus checkSignals() {
     try {
       ProcessTree.selfTest();
-      return new Finding(Level.OK, "child processes can be paused, resumed and killed", "");
+      return new RequirementStatus(
+          Level.OK, "child processes can be paused, resumed and killed", "");
     } catch (IOException | RuntimeException e) {
-      return new Finding(
+      return new RequirementStatus(
           Level.MISSING,
           "child processes cannot be paused and resumed: " + e.getMessage(),
           "run on Linux or macOS, outside of sandboxes that filter kill(2)");
     }
   }
 
-  private static Finding writable(String what, Path directory) {
+  private static RequirementStatus checkWritable(String purpose, Path directory) {
     try {
       Files.createDirectories(directory);
       Path probe = Files.createTempFile(directory, "doctor", ".tmp");
       Files.delete(probe);
-      return new Finding(Level.OK, directory + " is writable (" + what + ")", "");
+      return new RequirementStatus(Level.OK, directory + " is writable (" + purpose + ")", "");
     } catch (IOException e) {
-      return new Finding(
+      return new RequirementStatus(
           Level.MISSING,
-          directory + " is not writable (" + what + "): " + e.getMessage(),
+          directory + " is not writable (" + purpose + "): " + e.getMessage(),
           "make it writable, or choose another directory: --out for results, FAULTLINE_STATE for cleanup records");
     }
   }
 
-  private Finding space() {
-    File place = out.toAbsolutePath().toFile();
-    long free = place.getUsableSpace();
-    String what = String.format(Locale.ROOT, "%,d MB of disk space free for results", free >> 20);
+  private RequirementStatus checkFreeSpace() {
+    File directory = out.toAbsolutePath().toFile();
+    long free = directory.getUsableSpace();
+    String description =
+        String.format(Locale.ROOT, "%,d MB of disk space free for results", free >> 20);
     return free >= MIN_FREE_BYTES
-        ? new Finding(Level.OK, what, "")
-        : new Finding(
-            Level.MISSING, what, "free at least 1 GB, or choose another directory with --out");
+        ? new RequirementStatus(Level.OK, description, "")
+        : new RequirementStatus(
+            Level.MISSING,
+            description,
+            "free at least 1 GB, or choose another directory with --out");
   }
 
-  private static Finding engine() {
+  private static RequirementStatus checkContainerEngine() {
     try {
       Engine engine = Engine.connect();
-      return new Finding(
+      return new RequirementStatus(
           Level.OK,
           "container engine found at " + engine.host() + ", version " + engine.version(),
           "");
     } catch (EnvironmentException e) {
-      return new Finding(Level.OPTIONAL, e.what() + " (--cluster docker)", e.remedy());
+      return new RequirementStatus(Level.OPTIONAL, e.what() + " (--cluster docker)", e.remedy());
     }
   }
 
-  private static Finding disks() {
-    return FailingDisks.missing(ClusterKind.PROCESS)
+  private static RequirementStatus checkDiskFaults() {
+    return DiskFaultSupport.missingPrerequisite(ClusterKind.PROCESS)
         .map(missing ->
-            new Finding(
+            new RequirementStatus(
                 Level.OPTIONAL,
                 "disk faults are not available (--faults disk)",
                 "they require " + missing))
-        .orElseGet(() -> new Finding(Level.OK, "disk faults are available (--faults disk)", ""));
+        .orElseGet(
+            () -> new RequirementStatus(Level.OK, "disk faults are available (--faults disk)", ""));
   }
 
-  private static Finding linuxPrograms() {
+  private static RequirementStatus checkLinuxSimulator() {
     try {
-      NodePrograms.require().checkMachine();
-      return new Finding(
+      NodePrograms.require().checkHost();
+      return new RequirementStatus(
           Level.OK, "Linux programs such as etcd can be simulated (--cluster simulated)", "");
     } catch (EnvironmentException e) {
-      return new Finding(
+      return new RequirementStatus(
           Level.OPTIONAL,
           "Linux programs such as etcd cannot be simulated: " + e.what(),
           e.remedy());
     }
   }
 
-  private static Finding program(Program program, String use) {
+  private static RequirementStatus checkProgram(Program program, String purpose) {
     return program
         .onPath()
-        .map(found -> new Finding(Level.OK, program.name() + " found at " + found, ""))
+        .map(found -> new RequirementStatus(Level.OK, program.name() + " found at " + found, ""))
         .orElseGet(() ->
-            new Finding(
+            new RequirementStatus(
                 Level.OPTIONAL,
-                program.name() + " is not on PATH (" + use + ")",
+                program.name() + " is not on PATH (" + purpose + ")",
                 program.remedy()));
   }
 }

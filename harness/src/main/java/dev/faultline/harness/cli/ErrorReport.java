@@ -26,7 +26,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class ErrorReport {
 
   /** Commands that are available only in a source checkout; see {@link Main.MaintainersCommand}. */
-  private static final List<String> MAINTAINERS = List.of("bench", "evidence");
+  private static final List<String> MAINTAINER_COMMANDS = List.of("bench", "evidence");
 
   private ErrorReport() {}
 
@@ -40,8 +40,8 @@ final class ErrorReport {
       case NoSuchFileException unused -> ExitCode.BAD_INPUT;
       case AccessDeniedException unused -> ExitCode.BAD_INPUT;
       case EnvironmentException unused -> ExitCode.NOT_READY;
-      case IOException unused when !lacksFiles(failure) -> ExitCode.UNKNOWN;
-      default -> isShortage(failure) ? ExitCode.NOT_READY : ExitCode.INTERNAL_ERROR;
+      case IOException unused when !isOutOfFileDescriptors(failure) -> ExitCode.UNKNOWN;
+      default -> isResourceExhaustion(failure) ? ExitCode.NOT_READY : ExitCode.INTERNAL_ERROR;
     };
   }
 
@@ -49,15 +49,15 @@ final class ErrorReport {
    * Returns whether the failure was caused by running out of memory, threads or file descriptors,
    * which is not a bug in Faultline.
    */
-  static boolean isShortage(Throwable failure) {
-    return rootOf(failure) instanceof OutOfMemoryError || lacksFiles(failure);
+  static boolean isResourceExhaustion(Throwable failure) {
+    return rootCause(failure) instanceof OutOfMemoryError || isOutOfFileDescriptors(failure);
   }
 
-  private static boolean lacksFiles(Throwable failure) {
-    return String.valueOf(rootOf(failure).getMessage()).contains("Too many open files");
+  private static boolean isOutOfFileDescriptors(Throwable failure) {
+    return String.valueOf(rootCause(failure).getMessage()).contains("Too many open files");
   }
 
-  static Throwable rootOf(Throwable failure) {
+  static Throwable rootCause(Throwable failure) {
     Throwable root = failure;
     while (root.getCause() != null) {
       root = root.getCause();
@@ -65,37 +65,37 @@ final class ErrorReport {
     return root;
   }
 
-  static String text(ParameterException mistake) {
-    String message = String.valueOf(mistake.getMessage()).strip().replaceAll("\\s*\\R\\s*", " ");
+  static String text(ParameterException error) {
+    String message = String.valueOf(error.getMessage()).strip().replaceAll("\\s*\\R\\s*", " ");
     String sentence =
         message.matches("[A-Z][a-z].*")
             ? message.substring(0, 1).toLowerCase(Locale.ROOT) + message.substring(1)
             : message;
-    if (mistake instanceof UnmatchedArgumentException unmatched
+    if (error instanceof UnmatchedArgumentException unmatched
         && !unmatched.getUnmatched().isEmpty()) {
-      CommandSpec command = mistake.getCommandLine().getCommandSpec();
+      CommandSpec command = error.getCommandLine().getCommandSpec();
       Set<String> names = new TreeSet<>(command.optionsMap().keySet());
       names.addAll(command.subcommands().keySet());
-      String word = unmatched.getUnmatched().getFirst().split("=", 2)[0];
-      if (command.parent() == null && MAINTAINERS.contains(word)) {
+      String argument = unmatched.getUnmatched().getFirst().split("=", 2)[0];
+      if (command.parent() == null && MAINTAINER_COMMANDS.contains(argument)) {
         return "'%s' measures Faultline itself and is available only in a source checkout: git clone https://faultline.dev/faultline.git"
-            .formatted(word);
+            .formatted(argument);
       }
-      return sentence + NearestName.hint(word, names);
+      return sentence + NearestName.hint(argument, names);
     }
     return sentence;
   }
 
   static String text(Exception failure) {
     String text = cause(failure);
-    return FullDisk.isIn(text) && !(failure instanceof EnvironmentException)
-        ? FullDisk.named(text) + ". " + FullDisk.REMEDY
+    return FullDisk.isIndicatedBy(text) && !(failure instanceof EnvironmentException)
+        ? FullDisk.withDiagnosis(text) + ". " + FullDisk.REMEDY
         : text;
   }
 
   private static String cause(Exception failure) {
     return switch (failure) {
-      case NoSuchFileException e -> TextFile.missing(Path.of(e.getFile()));
+      case NoSuchFileException e -> TextFile.notFoundMessage(Path.of(e.getFile()));
       case AccessDeniedException e -> "permission denied: " + e.getFile();
       case FileSystemException e when e.getReason() != null -> e.getFile() + ": " + e.getReason();
       // The advice is added here because the heap setting is specific to the launcher.

@@ -41,7 +41,7 @@ public final class EventLog implements NodeWatch, Closeable {
   private final PrintWriter lines;
 
   /** The entries that have to wait until the time of the clients' start is known. */
-  private final List<Entry> early = new ArrayList<>();
+  private final List<Entry> pendingEntries = new ArrayList<>();
 
   private OptionalLong originNanos = OptionalLong.empty();
 
@@ -59,38 +59,39 @@ public final class EventLog implements NodeWatch, Closeable {
   @Override
   public void clientsStarted(long nanos) {
     originNanos = OptionalLong.of(nanos);
-    early.forEach(this::write);
-    early.clear();
+    pendingEntries.forEach(this::write);
+    pendingEntries.clear();
   }
 
   @Override
-  public void happened(NodeEvent event) {
+  public void onEvent(NodeEvent event) {
     switch (event) {
-      case NodeEvent.Began unused -> line(event, "begins");
-      case MachineEvent.Struck struck -> line(event, struck.what());
+      case NodeEvent.Started unused -> line(event, "begins");
+      case MachineEvent.FaultChanged fault -> line(event, fault.description());
       case NodeEvent.Sent sent ->
           line(
               event,
               "sends %s of %s bytes to %s"
                   .formatted(
                       sent.message().getClass().getSimpleName(), sent.sizeBytes(), sent.peer()));
-      case NodeEvent.Ran ran -> line(event, "runs " + ran.thread());
-      case NodeEvent.LostTurn lost ->
-          line(event, lost.thread() + " is preempted in " + lost.place());
-      case NodeEvent.Called called -> line(event, called.thread() + " calls " + called.call());
+      case NodeEvent.ThreadRan ran -> line(event, "runs " + ran.thread());
+      case NodeEvent.Preempted preempted ->
+          line(event, preempted.thread() + " is preempted in " + preempted.location());
+      case NodeEvent.SyscallReturned called ->
+          line(event, called.thread() + " calls " + called.call());
       case NodeEvent.Failed(var unused, var unused2, Throwable cause) ->
           line(event, "crashes\n" + Throwables.getStackTraceAsString(cause).stripTrailing());
       default -> {}
     }
   }
 
-  private void line(NodeEvent event, String what) {
+  private void line(NodeEvent event, String description) {
     if (filter.nodes.isEmpty() || filter.nodes.contains(event.node())) {
-      Entry entry = new Entry(event.nanos(), event.node() + " " + what);
+      Entry entry = new Entry(event.nanos(), event.node() + " " + description);
       if (originNanos.isPresent()) {
         write(entry);
       } else {
-        early.add(entry);
+        pendingEntries.add(entry);
       }
     }
   }

@@ -18,7 +18,7 @@ final class EventOptions {
 
   /** Executes a run. */
   interface Execution<T> {
-    T of(RunRequest request) throws IOException, EnvironmentException;
+    T execute(RunRequest request) throws IOException, EnvironmentException;
   }
 
   @Option(
@@ -50,11 +50,11 @@ final class EventOptions {
   /** Rejects options that do not fit each other or {@code scenario}. */
   void check(FaultlineCommand command, Scenario scenario) {
     if (file == null && (!nodes.isEmpty() || from != null || until != null)) {
-      throw command.mistake(
+      throw command.usageError(
           "--events-nodes, --events-from and --events-until require --events FILE");
     }
     if (file != null && scenario.cluster().kind() != ClusterKind.SIMULATED) {
-      throw command.mistake("--events requires --cluster simulated");
+      throw command.usageError("--events requires --cluster simulated");
     }
     List<String> known = new ArrayList<>(scenario.cluster().nodeNames());
     if (scenario.load().commands().isPresent()) {
@@ -62,7 +62,7 @@ final class EventOptions {
     }
     for (String node : nodes) {
       if (!known.contains(node)) {
-        throw command.mistake(
+        throw command.usageError(
             "--events-nodes: there is no node '"
                 + node
                 + "'; the run has "
@@ -71,7 +71,7 @@ final class EventOptions {
     }
     EventLog.Filter filter = filter(command);
     if (filter.fromNanos() > filter.untilNanos()) {
-      throw command.mistake("--events-from is later than --events-until");
+      throw command.usageError("--events-from is later than --events-until");
     }
   }
 
@@ -80,20 +80,20 @@ final class EventOptions {
         nodes,
         from == null
             ? Long.MIN_VALUE
-            : command.read("--events-from", from, HumanDuration::parse).toNanos(),
+            : command.parseOption("--events-from", from, HumanDuration::parse).toNanos(),
         until == null
             ? Long.MAX_VALUE
-            : command.read("--events-until", until, HumanDuration::parse).toNanos());
+            : command.parseOption("--events-until", until, HumanDuration::parse).toNanos());
   }
 
   /** Executes {@code request}, and writes its events if the options ask for that. */
-  <T> T watching(FaultlineCommand command, RunRequest request, Execution<T> execution)
+  <T> T executeWithEventLog(FaultlineCommand command, RunRequest request, Execution<T> execution)
       throws IOException, EnvironmentException {
     if (file == null) {
-      return execution.of(request);
+      return execution.execute(request);
     }
     try (EventLog log = new EventLog(file, filter(command))) {
-      return execution.of(request.with(log));
+      return execution.execute(request.with(log));
     }
   }
 }

@@ -44,7 +44,7 @@ final class ExplainCommand extends FaultlineCommand {
       names = "--time-limit",
       paramLabel = "TIME",
       description = "When to stop and report what is known. Default: 3m.")
-  String time = "3m";
+  String timeLimit = "3m";
 
   @Option(names = "--no-shrink", description = "Explain the run as it is, without minimizing it.")
   boolean noShrink;
@@ -61,7 +61,7 @@ final class ExplainCommand extends FaultlineCommand {
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
-    Duration limit = read("--time-limit", time, HumanDuration::parse);
+    Duration limit = parseOption("--time-limit", timeLimit, HumanDuration::parse);
     StoredFinding finding = StoredFinding.read(ShrinkCommand.failingRun(run, out));
     if (finding.isSimulated() && PatchedJvmCommand.isNeededFor(finding.scenario())) {
       return PatchedJvmCommand.run(spec);
@@ -75,8 +75,8 @@ final class ExplainCommand extends FaultlineCommand {
       err().flush();
       print(
           json
-              ? JsonFiles.text(explanation)
-              : ExplanationText.of(explanation, output.style(), ShellCommand.portable(report)));
+              ? JsonFiles.toJson(explanation)
+              : ExplanationText.of(explanation, output.style(), ShellCommand.portablePath(report)));
       return ExitCode.INVALID.status();
     }
   }

@@ -46,24 +46,24 @@ abstract class FaultlineCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns an exception that reports a usage error with the message {@code what} and refers to the
-   * command's help.
+   * Returns an exception that reports a usage error with the message {@code message} and refers to
+   * the command's help.
    */
-  ParameterException mistake(String what) {
-    return new ParameterException(spec.commandLine(), what);
+  ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
   }
 
   /**
-   * Parses the value of {@code option} with {@code reader}. An invalid value is reported as a usage
+   * Parses the value of {@code option} with {@code parser}. An invalid value is reported as a usage
    * error that names the option.
    */
-  <T> T read(String option, String text, Function<String, T> reader) {
+  <T> T parseOption(String option, String text, Function<String, T> parser) {
     try {
-      return reader.apply(text);
+      return parser.apply(text);
     } catch (PlanException e) {
-      throw mistake(option + ": " + e.advice());
+      throw usageError(option + ": " + e.messageWithRemedy());
     } catch (IllegalArgumentException e) {
-      throw mistake(option + ": " + e.getMessage());
+      throw usageError(option + ": " + e.getMessage());
     }
   }
 
@@ -73,9 +73,9 @@ abstract class FaultlineCommand implements Callable<Integer> {
    */
   static final class GracefulExit implements AutoCloseable {
 
-    private static final long CLEAN_UP_SECONDS = 240;
+    private static final long CLEANUP_TIMEOUT_SECONDS = 240;
 
-    private final CountDownLatch shown = new CountDownLatch(1);
+    private final CountDownLatch outputPrinted = new CountDownLatch(1);
     private final Thread hook;
 
     /**
@@ -89,7 +89,7 @@ abstract class FaultlineCommand implements Callable<Integer> {
                 interrupt.run();
                 var unused =
                     Uninterruptibles.awaitUninterruptibly(
-                        shown, CLEAN_UP_SECONDS, TimeUnit.SECONDS);
+                        outputPrinted, CLEANUP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
               },
               "faultline-interrupted");
       Runtime.getRuntime().addShutdownHook(hook);
@@ -98,7 +98,7 @@ abstract class FaultlineCommand implements Callable<Integer> {
     /** Signals that all output has been printed, so the JVM may exit, and removes the hook. */
     @Override
     public void close() {
-      shown.countDown();
+      outputPrinted.countDown();
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
       } catch (IllegalStateException unused) {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HarnessLogging {
 
-  private static final String LEVEL = "FAULTLINE_LOG";
+  private static final String LEVEL_VARIABLE = "FAULTLINE_LOG";
 
   private HarnessLogging() {}
 
@@ -42,7 +42,7 @@ public final class HarnessLogging {
     console.start();
     ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.addAppender(console);
-    String level = System.getenv(LEVEL);
+    String level = System.getenv(LEVEL_VARIABLE);
     root.setLevel(Level.toLevel(level, Level.ERROR));
     if (level == null) { // Testcontainers logs a missing engine verbosely, then also throws.
       context.getLogger("org.testcontainers").setLevel(Level.OFF);

@@ -5,13 +5,13 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.automatic.CombinedVerdict;
 import dev.faultline.checkers.automatic.DeclaredGuarantee;
+import dev.faultline.checkers.history.EventMember;
 import dev.faultline.checkers.history.EventOrder;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryExport;
 import dev.faultline.checkers.history.HistoryFormat;
 import dev.faultline.checkers.history.HistoryImport;
 import dev.faultline.checkers.history.HistoryTooLargeException;
-import dev.faultline.checkers.history.Member;
 import dev.faultline.checkers.history.ReadDeadline;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.CheckProgress;
@@ -20,7 +20,7 @@ import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.recognition.Candidate;
 import dev.faultline.checkers.recognition.Recognition;
-import dev.faultline.checkers.revisions.ReportedWatches;
+import dev.faultline.checkers.revisions.EtcdReportWatchChecker;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
 import dev.faultline.checkers.transactions.Workload;
@@ -47,23 +47,24 @@ import org.jspecify.annotations.Nullable;
  * @param format the file format; detected from the content if empty
  * @param order how to order events whose timestamps go backwards; if empty, both file order and
  *     time order are considered
- * @param members the user-specified meanings of event fields, by field name
+ * @param fieldMeanings the user-specified meanings of event fields, by field name
  * @param keys the keys to check; all if empty
- * @param asked the checker that the user selected; if null, checkers are detected from the history
+ * @param requestedChecker the checker that the user selected; if null, checkers are detected from
+ *     the history
  * @param showsOrders whether to also report the order that explains a valid history
  */
 record HistoryCheck(
     Optional<HistoryFormat> format,
     Optional<EventOrder> order,
-    Map<String, Member> members,
+    Map<String, EventMember> fieldMeanings,
     Set<String> keys,
-    @Nullable Checker asked,
+    @Nullable Checker requestedChecker,
     boolean showsOrders,
     @Nullable Path export,
     Budget budget) {
 
   /** Approximate memory that a linearization needs per event. An operation has two events. */
-  private static final int ORDER_BYTES_AN_EVENT = 32;
+  private static final int ORDER_BYTES_PER_EVENT = 32;
 
   /**
    * The result of checking one file.
@@ -71,16 +72,16 @@ record HistoryCheck(
    * @param readNanos the time spent reading, or empty if reading and checking were interleaved
    * @param history the history, or the part of it that is needed to display the findings; null for
    *     a transactional history
-   * @param cutOffAfter for a truncated file, the zero-based index of the last complete event, or -1
-   *     if there is none; null if the file is complete
+   * @param truncatedAfter for a truncated file, the zero-based index of the last complete event, or
+   *     -1 if there is none; null if the file is complete
    */
-  record Checked(
+  record Result(
       OptionalLong readNanos,
       CheckResult result,
       @Nullable History history,
-      @Nullable Integer cutOffAfter) {
+      @Nullable Integer truncatedAfter) {
 
-    Checked {
+    Result {
       history = result.checker().equals(TransactionChecker.NAME) ? null : history;
     }
 
@@ -88,54 +89,57 @@ record HistoryCheck(
      * Returns a copy whose result also covers {@code watches}, the watch responses that a report of
      * etcd's robustness tests contains in addition to the operations.
      */
-    Checked with(List<Path> watches, Budget budget) throws IOException {
+    Result withWatches(List<Path> watches, Budget budget) throws IOException {
       return history == null
           ? this
-          : new Checked(
+          : new Result(
               readNanos,
-              ReportedWatches.judge(
+              EtcdReportWatchChecker.check(
                   result,
                   history,
                   watches,
                   etcdModel(remaining(budget, readNanos.orElse(0) + result.elapsedNanos()))),
               history,
-              cutOffAfter);
+              truncatedAfter);
     }
   }
 
   /**
-   * Reads and checks {@code given}, reporting progress to {@code display}.
+   * Reads and checks {@code source}, reporting progress to {@code display}.
    *
    * @throws IOException if it cannot be read or is not a history
    * @throws UserError if an option does not apply to it, such as a key that it does not contain
    */
-  Checked check(HistorySource given, CheckProgressPrinter display) throws IOException {
-    boolean isPlain = ReadDeadline.within(budget.time(), () -> isPlain(given.file()));
-    if (isPlain && keys.isEmpty() && asked instanceof TransactionChecker transactions) {
+  Result check(HistorySource source, CheckProgressPrinter display) throws IOException {
+    boolean isPlainNdjson = ReadDeadline.within(budget.time(), () -> isPlainNdjson(source.file()));
+    if (isPlainNdjson
+        && keys.isEmpty()
+        && requestedChecker instanceof TransactionChecker transactions) {
       // Lines are parsed straight into the checker's columns, so there is no separate read time.
       CheckResult result =
-          ReadDeadline.within(budget.time(), () -> transactions.check(given.file(), budget));
-      Json cutOffAfter = result.details().members().get(TransactionChecker.CUT_OFF_AFTER);
-      return new Checked(
+          ReadDeadline.within(budget.time(), () -> transactions.check(source.file(), budget));
+      Json truncatedAfter = result.details().members().get(TransactionChecker.CUT_OFF_AFTER);
+      return new Result(
           OptionalLong.empty(),
           result,
           null,
-          cutOffAfter instanceof Json.Int(long event) ? Math.toIntExact(event) : null);
+          truncatedAfter instanceof Json.Int(long event) ? Math.toIntExact(event) : null);
     }
-    if (!isPlain || (asked != null && !(asked instanceof LinearizabilityChecker))) {
-      return inMemory(given, display);
+    if (!isPlainNdjson
+        || (requestedChecker != null && !(requestedChecker instanceof LinearizabilityChecker))) {
+      return checkInMemory(source, display);
     }
-    if (LargeHistory.isTooLarge(given.file(), roomBytes())) {
-      return inParts(given, display);
+    if (LargeHistory.isTooLarge(source.file(), availableMemoryBytes())) {
+      return checkInParts(source, display);
     }
     try {
-      return inMemory(given, display);
+      return checkInMemory(source, display);
     } catch (HistoryTooLargeException e) {
-      return inParts(given, display); // The estimate from the start of the file was too low.
+      return checkInParts(source, display); // The estimate from the start of the file was too low.
     }
   }
 
-  /** Returns the check with which {@link ReportedWatches} verifies the events of watches. */
+  /** Returns the check with which {@link EtcdReportWatchChecker} verifies the events of watches. */
   static Function<History, CheckResult> etcdModel(Budget budget) {
     return history ->
         new LinearizabilityChecker(Models.named("etcd-kv").orElseThrow()).check(history, budget);
@@ -146,12 +150,12 @@ record HistoryCheck(
         Duration.ofNanos(Math.max(1, budget.time().toNanos() - spentNanos)), budget.memoryBytes());
   }
 
-  private History read(HistorySource given, Budget limit) throws IOException {
+  private History read(HistorySource source, Budget limit) throws IOException {
     return ReadDeadline.within(
-        limit.time(), () -> HistoryImport.read(given.file(), format, order, members));
+        limit.time(), () -> HistoryImport.read(source.file(), format, order, fieldMeanings));
   }
 
-  private LinearizabilityChecker search(LinearizabilityChecker checker, CheckProgress display) {
+  private LinearizabilityChecker configure(LinearizabilityChecker checker, CheckProgress display) {
     LinearizabilityChecker search = checker.onlyKeys(keys).reportingTo(display);
     return showsOrders ? search.withOrder() : search;
   }
@@ -161,8 +165,8 @@ record HistoryCheck(
     if (showsOrders && checker instanceof TransactionChecker declared) {
       return declared.withOrder();
     }
-    return checker instanceof LinearizabilityChecker searching
-        ? search(searching, display)
+    return checker instanceof LinearizabilityChecker linearizability
+        ? configure(linearizability, display)
         : checker;
   }
 
@@ -171,9 +175,10 @@ record HistoryCheck(
     return showsOrders ? checker.withOrder() : checker;
   }
 
-  private Checked inMemory(HistorySource given, CheckProgressPrinter display) throws IOException {
+  private Result checkInMemory(HistorySource source, CheckProgressPrinter display)
+      throws IOException {
     long startNanos = System.nanoTime();
-    History history = read(given, budget);
+    History history = read(source, budget);
     Set<String> unknown = new TreeSet<>(keys);
     Set<String> known = new HashSet<>();
     for (int i = 0; i < history.size() && !unknown.isEmpty(); i++) {
@@ -182,23 +187,25 @@ record HistoryCheck(
         unknown.remove(key);
       }
     }
-    refuseUnknownKeys(given.name(), unknown, known);
+    rejectUnknownKeys(source.name(), unknown, known);
     if (export != null) {
       HistoryExport.write(history, export);
     }
     long readNanos = System.nanoTime() - startNanos;
     Budget rest = remaining(budget, readNanos);
     CheckResult result =
-        switch (asked) {
+        switch (requestedChecker) {
           case null ->
               CombinedVerdict.of(
-                  recognise(given, history),
+                  recognise(source, history),
                   rest,
-                  (candidate, left) -> checker(candidate, display).check(history, left));
-          case LinearizabilityChecker searching -> search(searching, display).check(history, rest);
-          default -> asked.check(history, rest);
+                  (candidate, remainingBudget) ->
+                      checker(candidate, display).check(history, remainingBudget));
+          case LinearizabilityChecker linearizability ->
+              configure(linearizability, display).check(history, rest);
+          default -> requestedChecker.check(history, rest);
         };
-    return new Checked(
+    return new Result(
         OptionalLong.of(readNanos),
         history.doubt().map(result::doubted).orElse(result),
         history,
@@ -208,10 +215,10 @@ record HistoryCheck(
   /** Returns the models that fit {@code history} and the log of its store, if it has one. */
   static Recognition recognise(HistorySource source, History history) throws IOException {
     DeclaredGuarantee declared = DeclaredGuarantee.of(source.file());
-    return TransactionCheckOptions.fromLog(() -> declared.recognise(history));
+    return TransactionCheckOptions.readDeclared(() -> declared.recognise(history));
   }
 
-  private static void refuseUnknownKeys(Path file, Set<String> unknown, Set<String> known) {
+  private static void rejectUnknownKeys(Path file, Set<String> unknown, Set<String> known) {
     for (String key : unknown) {
       String hint = NearestName.hint(key, known);
       throw new UserError(
@@ -228,7 +235,7 @@ record HistoryCheck(
    * Returns the memory available for checking a history in memory: twice the memory budget, which
    * leaves as much again for the search, but no more than the heap.
    */
-  private long roomBytes() {
+  private long availableMemoryBytes() {
     return Math.min(Runtime.getRuntime().maxMemory(), 2 * budget.memoryBytes());
   }
 
@@ -236,24 +243,25 @@ record HistoryCheck(
    * Returns whether {@code file} is NDJSON that can be checked directly, without conversion or
    * export.
    */
-  private boolean isPlain(Path file) throws IOException {
+  private boolean isPlainNdjson(Path file) throws IOException {
     return export == null
         && order.isEmpty()
-        && members.isEmpty()
+        && fieldMeanings.isEmpty()
         && HistoryImport.format(file, format) == HistoryFormat.NDJSON;
   }
 
-  private Checked inParts(HistorySource given, CheckProgressPrinter display) throws IOException {
+  private Result checkInParts(HistorySource source, CheckProgressPrinter display)
+      throws IOException {
     long startNanos = System.nanoTime();
-    LargeHistory parts = LargeHistory.survey(given.file(), keys, budget);
-    refuseUnknownKeys(given.name(), parts.absentKeys(), parts.someKeys());
+    LargeHistory parts = LargeHistory.scan(source.file(), keys, budget);
+    rejectUnknownKeys(source.name(), parts.absentKeys(), parts.knownKeys());
     Recognition recognition = parts.recognition();
-    if (asked == null
+    if (requestedChecker == null
         && recognition.candidates().stream().findFirst().orElse(null)
-            instanceof Candidate.Special) {
-      return inMemory(given, display); // Special checkers cannot check in parts.
+            instanceof Candidate.WithChecker) {
+      return checkInMemory(source, display); // Special checkers cannot check in parts.
     }
-    if (showsOrders && parts.events() > budget.memoryBytes() / ORDER_BYTES_AN_EVENT) {
+    if (showsOrders && parts.events() > budget.memoryBytes() / ORDER_BYTES_PER_EVENT) {
       throw new UserError(
           "--order",
           String.format(
@@ -263,26 +271,28 @@ record HistoryCheck(
     }
     long readNanos = System.nanoTime() - startNanos;
     CheckResult result =
-        asked instanceof LinearizabilityChecker searching
-            ? parts.check(search(searching, display))
+        requestedChecker instanceof LinearizabilityChecker linearizability
+            ? parts.check(configure(linearizability, display))
             : CombinedVerdict.of(
                 recognition,
                 budget,
-                (candidate, left) ->
+                (candidate, remainingBudget) ->
                     switch (checker(candidate, display)) {
-                      case LinearizabilityChecker byParts -> parts.check(byParts);
+                      case LinearizabilityChecker perKeyChecker -> parts.check(perKeyChecker);
                       case Checker unused
                           when candidate
                               instanceof Candidate.Transactional(var kind, var unused2) ->
                           ReadDeadline.within(
-                              left.time(), () -> transactions(kind).check(given.file(), left));
-                      case Checker whole -> whole.check(read(given, left), left);
+                              remainingBudget.time(),
+                              () -> transactions(kind).check(source.file(), remainingBudget));
+                      case Checker inMemoryChecker ->
+                          inMemoryChecker.check(read(source, remainingBudget), remainingBudget);
                     });
-    return new Checked(
+    return new Result(
         OptionalLong.of(readNanos),
         result,
         parts.evidence(),
-        parts.isCutOff() ? parts.size() - 1 : null);
+        parts.isTruncated() ? parts.size() - 1 : null);
   }
 
   /**
@@ -292,7 +302,7 @@ record HistoryCheck(
    * @param histories the input files, which must not be overwritten because they may be all that is
    *     left of a run
    */
-  static void refuseExport(Path target, List<Path> histories) {
+  static void validateExport(Path target, List<Path> histories) {
     if (histories.size() > 1) {
       throw new UserError("--export", "requires exactly one history, but got " + histories.size());
     }

@@ -1,8 +1,8 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.checkers.history.EventMember;
 import dev.faultline.checkers.history.EventOrder;
 import dev.faultline.checkers.history.HistoryFormat;
-import dev.faultline.checkers.history.Member;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.Checkers;
 import dev.faultline.nemeses.NearestName;
@@ -21,11 +21,11 @@ import picocli.CommandLine.Option;
 
 final class HistoryReadingOptions {
 
-  private static final Pattern AMOUNT = Pattern.compile("(\\d{1,9})\\s*([kmg]?)i?b?");
-  private static final int STEP_BITS = 10;
+  private static final Pattern SIZE_PATTERN = Pattern.compile("(\\d{1,9})\\s*([kmg]?)i?b?");
+  private static final int BITS_PER_UNIT = 10;
 
   /** A smaller size without a unit is rejected, because the user probably meant megabytes. */
-  private static final long MIN_BARE_BYTES = 1L << 20;
+  private static final long MIN_UNITLESS_BYTES = 1L << 20;
 
   @Option(
       names = "--format",
@@ -52,19 +52,21 @@ final class HistoryReadingOptions {
   Optional<HistoryFormat> format() {
     return format == null
         ? Optional.empty()
-        : Optional.of(one("--format", format, HistoryFormat::named, HistoryFormat.words()));
+        : Optional.of(
+            parseChoice("--format", format, HistoryFormat::fromLabel, HistoryFormat.labels()));
   }
 
   /** Returns how events are ordered, or empty if file order and time order must agree. */
   Optional<EventOrder> order() {
     return orderedBy == null
         ? Optional.empty()
-        : Optional.of(one("--ordered-by", orderedBy, EventOrder::named, EventOrder.words()));
+        : Optional.of(
+            parseChoice("--ordered-by", orderedBy, EventOrder::fromLabel, EventOrder.labels()));
   }
 
   /** Returns the meanings of event fields given with {@code --member}, by field name. */
-  Map<String, Member> members() {
-    Map<String, Member> meanings = new LinkedHashMap<>();
+  Map<String, EventMember> members() {
+    Map<String, EventMember> meanings = new LinkedHashMap<>();
     for (String member : members) {
       int equals = member.lastIndexOf('=');
       if (equals <= 0) {
@@ -74,19 +76,23 @@ final class HistoryReadingOptions {
       }
       meanings.put(
           member.substring(0, equals).strip(),
-          one("--member", member.substring(equals + 1), Member::named, Member.words()));
+          parseChoice(
+              "--member",
+              member.substring(equals + 1),
+              EventMember::fromLabel,
+              EventMember.labels()));
     }
     return meanings;
   }
 
-  static <T> T one(
-      String option, String given, Function<String, Optional<T>> named, Collection<String> known) {
+  static <T> T parseChoice(
+      String option, String given, Function<String, Optional<T>> lookup, Collection<String> known) {
     String name = given.strip();
-    return named
+    return lookup
         .apply(name)
         .orElseThrow(() ->
             new UserError(
-                option, "unknown value '" + name + "'" + NearestName.choice(name, known)));
+                option, "unknown value '" + name + "'" + NearestName.hintWithChoices(name, known)));
   }
 
   /** The names of all models, for help texts and completion. */
@@ -103,15 +109,15 @@ final class HistoryReadingOptions {
    *
    * @throws UserError if {@code text} is not a valid size; the message names {@code option}
    */
-  static long bytes(String option, String text) {
-    Matcher matcher = AMOUNT.matcher(text.strip().toLowerCase(Locale.ROOT));
+  static long parseBytes(String option, String text) {
+    Matcher matcher = SIZE_PATTERN.matcher(text.strip().toLowerCase(Locale.ROOT));
     if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
       throw new UserError(
           option, "'" + text + "' is not a valid size; write, for example, 512m or 2g");
     }
-    int steps = " kmg".indexOf(matcher.group(2).isEmpty() ? " " : matcher.group(2));
-    long bytes = Long.parseLong(matcher.group(1)) << (STEP_BITS * steps);
-    if (steps == 0 && bytes < MIN_BARE_BYTES) {
+    int unitExponent = " kmg".indexOf(matcher.group(2).isEmpty() ? " " : matcher.group(2));
+    long bytes = Long.parseLong(matcher.group(1)) << (BITS_PER_UNIT * unitExponent);
+    if (unitExponent == 0 && bytes < MIN_UNITLESS_BYTES) {
       throw new UserError(
           option, "'" + text + "' is " + bytes + " bytes; for megabytes, add the suffix m");
     }

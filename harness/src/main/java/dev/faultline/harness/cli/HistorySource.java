@@ -28,26 +28,27 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
    *
    * @throws IOException if the input can be read only once and cannot be copied
    */
-  static HistorySource open(Path given, HistoryReadingOptions reading) throws IOException {
-    if (given.equals(STANDARD_INPUT)) {
-      return new HistorySource(given, copy(given, System.in));
+  static HistorySource open(Path input, HistoryReadingOptions reading) throws IOException {
+    if (input.equals(STANDARD_INPUT)) {
+      return new HistorySource(input, copy(input, System.in));
     }
-    if (Files.isDirectory(given)) {
-      List<Path> files = HistoryFolder.files(given);
+    if (Files.isDirectory(input)) {
+      List<Path> files = HistoryFolder.files(input);
       if (files.size() > 1) {
-        try (InputStream all = HistoryFolder.joined(files, reading.order(), reading.members())) {
-          return new HistorySource(given, copy(given, all));
+        try (InputStream all =
+            HistoryFolder.openMerged(files, reading.order(), reading.members())) {
+          return new HistorySource(input, copy(input, all));
         }
       }
-      Path found = files.isEmpty() ? given : files.getFirst();
+      Path found = files.isEmpty() ? input : files.getFirst();
       return new HistorySource(found, found);
     }
-    if (Files.exists(given) && !Files.isRegularFile(given)) {
-      try (InputStream in = Files.newInputStream(given)) {
-        return new HistorySource(given, copy(given, in));
+    if (Files.exists(input) && !Files.isRegularFile(input)) {
+      try (InputStream in = Files.newInputStream(input)) {
+        return new HistorySource(input, copy(input, in));
       }
     }
-    return new HistorySource(given, given);
+    return new HistorySource(input, input);
   }
 
   private static Path copy(Path name, InputStream content) throws IOException {
@@ -78,7 +79,7 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
    * Returns {@code text} with the path of the temporary copy replaced by the name that the user
    * gave.
    */
-  String inWordsOfTheUser(String text) {
+  String withOriginalName(String text) {
     return text.replace(file.toString(), name.toString());
   }
 

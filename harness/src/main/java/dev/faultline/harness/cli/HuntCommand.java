@@ -7,15 +7,15 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.campaign.AcceptedFindings;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.hunt.CodeFile;
 import dev.faultline.harness.hunt.Corpus;
 import dev.faultline.harness.hunt.Hunt;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.hunt.HuntRecord;
+import dev.faultline.harness.hunt.MethodCoverageFile;
 import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.hunt.RegressionReplay;
-import dev.faultline.harness.run.NotKeptException;
+import dev.faultline.harness.run.OutputDirectoryException;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -73,12 +73,12 @@ import picocli.CommandLine.Parameters;
     subcommands = HuntCommand.HuntMergeCommand.class)
 final class HuntCommand extends FaultlineCommand {
 
-  private static final Duration SHORT = Duration.ofMinutes(1);
-  private static final Duration LONG = Duration.ofMinutes(10);
+  private static final Duration DEFAULT_TIME_LIMIT = Duration.ofMinutes(1);
+  private static final Duration UNTIL_FOUND_TIME_LIMIT = Duration.ofMinutes(10);
 
   private static final String JSON_HELP = "Print the summary and the findings as one JSON object.";
 
-  static final Path STANDARD_RUNS = Path.of("results", "runs");
+  static final Path DEFAULT_RUNS_DIRECTORY = Path.of("results", "runs");
 
   @Option(
       names = {"-f", "--file"},
@@ -90,7 +90,7 @@ final class HuntCommand extends FaultlineCommand {
       names = "--time-limit",
       paramLabel = "TIME",
       description = "How long to hunt. Default: 1m; 10m with --until-found; unlimited with --runs.")
-  @Nullable String time;
+  @Nullable String timeLimit;
 
   @Option(
       names = "--runs",
@@ -113,7 +113,7 @@ final class HuntCommand extends FaultlineCommand {
       names = "--out",
       paramLabel = "DIR",
       description = "Directory for hunt.json and the runs with findings. Default: results/runs.")
-  Path out = STANDARD_RUNS;
+  Path out = DEFAULT_RUNS_DIRECTORY;
 
   @Mixin ShardOptions shard = new ShardOptions();
 
@@ -128,7 +128,7 @@ final class HuntCommand extends FaultlineCommand {
       paramLabel = "SYSTEM",
       description =
           "Another version of an unmodified server, such as zookeeper:3.9.3. Each finding is also run on it, as 'confirm' does, to tell regressions from old bugs.")
-  @Nullable String beside;
+  @Nullable String baseline;
 
   @Option(
       names = "--regressions",
@@ -142,7 +142,7 @@ final class HuntCommand extends FaultlineCommand {
       paramLabel = "FILE",
       description =
           "File of known findings, as for campaigns. A run that has only these is counted, but does not fail the hunt. Default: accepted.yaml, if it exists.")
-  @Nullable Path accepted;
+  @Nullable Path acceptedFile;
 
   @Option(
       names = "--exclude",
@@ -165,14 +165,14 @@ final class HuntCommand extends FaultlineCommand {
   @Override
   public Integer call() throws IOException, EnvironmentException {
     if (threads < 1 || runs < 1) {
-      throw mistake("--threads and --runs must be at least 1");
+      throw usageError("--threads and --runs must be at least 1");
     }
-    Duration time = duration();
+    Duration timeLimit = duration();
     requireSimulation();
-    HuntFile begun = resume ? resumed() : fresh();
+    HuntFile huntFile = resume ? resumeHunt() : newHunt();
     try (Closeable unused =
         PatchedJvmCommand.isChild() ? () -> {} : lock(out)) { // The parent has it.
-      return execute(begun, time);
+      return execute(huntFile, timeLimit);
     }
   }
 
@@ -185,67 +185,69 @@ final class HuntCommand extends FaultlineCommand {
                   "another hunt is running in " + out,
                   "Wait for it to finish, or choose another directory with --out."));
     } catch (IOException e) {
-      throw new NotKeptException("hunt", out, e);
+      throw new OutputDirectoryException("hunt", out, e);
     }
   }
 
-  private int execute(HuntFile begun, Duration time) throws IOException, EnvironmentException {
-    GivenOptions given = ScenarioOptions.given(begun.options(), begun.scenario().orElse(null));
+  private int execute(HuntFile huntFile, Duration timeLimit)
+      throws IOException, EnvironmentException {
+    GivenOptions given = ScenarioOptions.load(huntFile.options(), huntFile.scenario().orElse(null));
     Scenario common = Scenario.resolve(given);
-    boolean unmodified = RunSetup.askSimulator(common, Simulator::runsPrograms);
+    boolean unmodified = RunSetup.querySimulator(common, Simulator::runsPrograms);
     boolean needsPatchedJvm = PatchedJvmCommand.isNeededFor(common);
-    if (beside != null) {
+    if (baseline != null) {
       Scenario other =
           Scenario.resolve(
-              given.with(ClusterSettings.SYSTEM, beside).without(ClusterSettings.PROGRAM));
+              given.with(ClusterSettings.SYSTEM, baseline).without(ClusterSettings.PROGRAM));
       needsPatchedJvm |= PatchedJvmCommand.isNeededFor(other);
-      if (!RunSetup.askSimulator(other, Simulator::runsPrograms) || !unmodified) {
-        throw mistake(
+      if (!RunSetup.querySimulator(other, Simulator::runsPrograms) || !unmodified) {
+        throw usageError(
             "--baseline requires that both it and --system are unmodified servers, such as zookeeper:3.9.3");
       }
     }
-    long inThisJvm = PatchedJvmCommand.isChild() ? Math.min(runs, lastInThisJvm(begun)) : runs;
-    HuntScreen screen = new HuntScreen(new RunOutput(err(), progress), begun, out);
+    long lastRunHere =
+        PatchedJvmCommand.isChild() ? Math.min(runs, lastRunInThisJvm(huntFile)) : runs;
+    HuntScreen screen = new HuntScreen(new RunOutput(err(), progress), huntFile, out);
     Hunt hunt =
         new Hunt(
             given,
-            begun.excluded(),
+            huntFile.excluded(),
             acceptedFindings(),
-            begun.seed(),
-            new Hunt.Limits(time, inThisJvm, untilFound),
-            screen::ended);
+            huntFile.seed(),
+            new Hunt.Limits(timeLimit, lastRunHere, untilFound),
+            screen::runEnded);
     if (!resume && !PatchedJvmCommand.isChild()) {
       hunt.checkOptions().forEach(new RunOutput(err())::note);
     }
     String fingerprint = hunt.fingerprint();
     // A child JVM continues one command, whose findings must not be lost.
-    if (!PatchedJvmCommand.isChild() && begun.record().differsFrom(fingerprint)) {
+    if (!PatchedJvmCommand.isChild() && huntFile.record().differsFrom(fingerprint)) {
       new RunOutput(err())
           .note("the build or the scenario has changed since this hunt began; starting it again");
-      HuntFile restarted = begun.restarted();
-      keep(restarted, out);
-      return execute(restarted, time);
+      HuntFile restarted = huntFile.restarted();
+      save(restarted, out);
+      return execute(restarted, timeLimit);
     }
-    begun.record().recordRequestedFaults(given);
-    boolean isNew = begun.record().totals().runs() == 0;
+    huntFile.record().recordRequestedFaults(given);
+    boolean isNew = huntFile.record().totals().runs() == 0;
     if (isNew) {
-      begun.record().recordFingerprint(fingerprint);
+      huntFile.record().recordFingerprint(fingerprint);
     }
     if (unmodified && !PatchedJvmCommand.isChild() && hunt.lacksFaults()) {
       screen.line(
           "note: the system file disables faults, so none are injected; use --faults to enable some");
     }
     if (needsPatchedJvm) {
-      return huntInPatchedJvms(time, PatchedJvmCommand.compilers(common, runs, time));
+      return huntInPatchedJvms(timeLimit, PatchedJvmCommand.compilers(common, runs, timeLimit));
     }
 
-    keep(begun, out);
+    save(huntFile, out);
     if (isNew) {
-      new CodeFile(out).begin();
+      new MethodCoverageFile(out).reset();
     }
     if (unmodified) {
-      hunt.keep(keeping(begun));
-      hunt.recordCallSitesIn(begun.record().callSites());
+      hunt.enableStorage(storageOptions(huntFile));
+      hunt.recordCallSitesIn(huntFile.record().callSites());
     }
     AtomicBoolean interrupted = new AtomicBoolean();
     try (GracefulExit unused =
@@ -253,53 +255,62 @@ final class HuntCommand extends FaultlineCommand {
           interrupted.set(true);
           hunt.stop();
         })) {
-      Shard part = begun.part();
-      screen.line("hunting with seed " + begun.seed() + (part.whole() ? "" : ", shard " + part));
-      if (isNew && part.number() == 1 && given.text(ClusterSettings.DEVIATION).isEmpty()) {
+      Shard selectedShard = huntFile.shard();
+      screen.line(
+          "hunting with seed "
+              + huntFile.seed()
+              + (selectedShard.unsharded() ? "" : ", shard " + selectedShard));
+      if (isNew && selectedShard.number() == 1 && given.text(ClusterSettings.DEVIATION).isEmpty()) {
         new RegressionReplay(hunt, common, unmodified)
             .replay(new RegressionFile(regressions))
             .ifPresent(screen::line);
       }
-      hunt.run(unmodified ? 1 : threads, part, begun.record().totals().last(), begun.leads());
-      if (inThisJvm == runs) {
-        hunt.replaceInconclusiveRuns(begun);
+      hunt.run(
+          unmodified ? 1 : threads,
+          selectedShard,
+          huntFile.record().totals().last(),
+          huntFile.corpus());
+      if (lastRunHere == runs) {
+        hunt.replaceInconclusiveRuns(huntFile);
       }
       screen.end();
       if (unmodified) {
-        new CodeFile(out).add(PatchedJvm.find().orElseThrow().methods());
+        new MethodCoverageFile(out).add(PatchedJvm.find().orElseThrow().methodCoverage());
       }
-      HuntRecord.Totals totals = begun.record().totals();
-      if (totals.runs() == 0 && !part.whole()) {
+      HuntRecord.Totals totals = huntFile.record().totals();
+      if (totals.runs() == 0 && !selectedShard.unsharded()) {
         screen.line(
             "note: this shard got no runs, because runs are assigned in blocks of "
-                + Corpus.BLOCK
+                + Corpus.BLOCK_SIZE
                 + ". Raise --runs, or use --time-limit instead.");
       }
-      if (totals.last() == inThisJvm && inThisJvm < runs && !(untilFound && totals.broken() > 0)) {
-        return PatchedJvmCommand.CONTINUE;
+      if (totals.last() == lastRunHere
+          && lastRunHere < runs
+          && !(untilFound && totals.broken() > 0)) {
+        return PatchedJvmCommand.CONTINUE_IN_NEW_JVM;
       }
-      List<String> limits = interrupted.get() ? limits() : acceptedOption();
-      boolean isInHurry = interrupted.get() || (unmodified && hunt.isOutOfTime());
-      return new HuntReport(this, begun, given, out, limits, isInHurry, json)
+      List<String> resumeArguments = interrupted.get() ? resumeArguments() : acceptedOption();
+      boolean skipsReruns = interrupted.get() || (unmodified && hunt.isOutOfTime());
+      return new HuntReport(this, huntFile, given, out, resumeArguments, skipsReruns, json)
           .show(new RegressionFile(regressions))
           .status();
     }
   }
 
   private Set<String> acceptedFindings() throws IOException {
-    if (accepted != null && !Files.exists(accepted)) {
-      throw new UserError("--accepted", TextFile.missing(accepted));
+    if (acceptedFile != null && !Files.exists(acceptedFile)) {
+      throw new UserError("--accepted", TextFile.notFoundMessage(acceptedFile));
     }
-    Path file = accepted == null ? Path.of(AcceptedFindings.NAME) : accepted;
+    Path file = acceptedFile == null ? Path.of(AcceptedFindings.NAME) : acceptedFile;
     return AcceptedFindings.read(file).reasons().keySet();
   }
 
-  private Hunt.Keeping keeping(HuntFile begun) {
-    return new Hunt.Keeping(
+  private Hunt.StorageOptions storageOptions(HuntFile huntFile) {
+    return new Hunt.StorageOptions(
         out,
-        (number, options) -> HuntReport.again(begun, number, options),
-        Optional.ofNullable(beside),
-        begun.record().findings().stream()
+        (number, options) -> HuntReport.reproduceCommands(huntFile, number, options),
+        Optional.ofNullable(baseline),
+        huntFile.record().findings().stream()
             .filter(finding -> finding.beside() != null)
             .map(HuntFinding::kind)
             .collect(Collectors.toCollection(LinkedHashSet::new)));
@@ -309,29 +320,29 @@ final class HuntCommand extends FaultlineCommand {
    * Returns the command-line arguments that must be repeated to resume the hunt: its stop
    * conditions, baseline and accepted findings. The other options are stored in the hunt's file.
    */
-  private List<String> limits() {
-    List<String> words = new ArrayList<>();
+  private List<String> resumeArguments() {
+    List<String> arguments = new ArrayList<>();
     if (runs < Long.MAX_VALUE) {
-      words.addAll(List.of("--runs", Long.toString(runs)));
+      arguments.addAll(List.of("--runs", Long.toString(runs)));
     }
     if (untilFound) {
-      words.add("--until-found");
+      arguments.add("--until-found");
     }
-    if (beside != null) {
-      words.addAll(List.of("--baseline", beside));
+    if (baseline != null) {
+      arguments.addAll(List.of("--baseline", baseline));
     }
-    words.addAll(acceptedOption());
-    return words;
+    arguments.addAll(acceptedOption());
+    return arguments;
   }
 
   private List<String> acceptedOption() {
-    return accepted == null ? List.of() : List.of("--accepted", accepted.toString());
+    return acceptedFile == null ? List.of() : List.of("--accepted", acceptedFile.toString());
   }
 
-  private static long lastInThisJvm(HuntFile begun) {
-    long last = begun.record().totals().last();
+  private static long lastRunInThisJvm(HuntFile huntFile) {
+    long last = huntFile.record().totals().last();
     for (int i = 0; i < PatchedJvmCommand.MAX_RUNS; i++) {
-      last = Corpus.next(last, begun.part());
+      last = Corpus.next(last, huntFile.shard());
     }
     return last;
   }
@@ -340,29 +351,30 @@ final class HuntCommand extends FaultlineCommand {
    * Runs a hunt of unmodified servers in a series of child JVMs, each of which resumes where the
    * previous one stopped. Returns the last exit status.
    */
-  private int huntInPatchedJvms(Duration time, Compilers compilers)
+  private int huntInPatchedJvms(Duration timeLimit, Compilers compilers)
       throws EnvironmentException, IOException {
-    long endNanos = System.nanoTime() + time.toNanos();
+    long endNanos = System.nanoTime() + timeLimit.toNanos();
     int status = PatchedJvmCommand.run(spec, compilers);
-    while (status == PatchedJvmCommand.CONTINUE) {
-      long left = Math.max(1, TimeUnit.NANOSECONDS.toSeconds(endNanos - System.nanoTime()));
-      List<String> words =
-          new ArrayList<>(List.of("hunt", "--resume", "--time-limit=" + left + "s"));
-      words.add("--out=" + out);
-      words.add("--runs=" + runs);
-      words.add("--regressions=" + regressions);
-      words.add("--progress=" + progress);
+    while (status == PatchedJvmCommand.CONTINUE_IN_NEW_JVM) {
+      long remainingSeconds =
+          Math.max(1, TimeUnit.NANOSECONDS.toSeconds(endNanos - System.nanoTime()));
+      List<String> arguments =
+          new ArrayList<>(List.of("hunt", "--resume", "--time-limit=" + remainingSeconds + "s"));
+      arguments.add("--out=" + out);
+      arguments.add("--runs=" + runs);
+      arguments.add("--regressions=" + regressions);
+      arguments.add("--progress=" + progress);
       if (untilFound) {
-        words.add("--until-found");
+        arguments.add("--until-found");
       }
       if (json) {
-        words.add("--json");
+        arguments.add("--json");
       }
-      if (beside != null) {
-        words.add("--baseline=" + beside);
+      if (baseline != null) {
+        arguments.add("--baseline=" + baseline);
       }
-      words.addAll(acceptedOption());
-      status = PatchedJvmCommand.run(words, compilers);
+      arguments.addAll(acceptedOption());
+      status = PatchedJvmCommand.run(arguments, compilers);
     }
     return status;
   }
@@ -371,11 +383,11 @@ final class HuntCommand extends FaultlineCommand {
    * Saves the hunt before any run starts, so that an unwritable directory does not lose hours of
    * results.
    */
-  private static void keep(HuntFile hunt, Path out) throws EnvironmentException {
+  private static void save(HuntFile hunt, Path out) throws EnvironmentException {
     try {
       hunt.write(out);
     } catch (IOException e) {
-      throw new NotKeptException("hunt", out, e);
+      throw new OutputDirectoryException("hunt", out, e);
     }
   }
 
@@ -392,27 +404,29 @@ final class HuntCommand extends FaultlineCommand {
     options.keySet().retainAll(ScenarioOptions.HIDDEN_BY_HUNT);
     ClusterKind cluster = Scenario.resolve(GivenOptions.ofOptions(options)).cluster().kind();
     if (options.remove(ClusterSettings.CLUSTER) != null && cluster != ClusterKind.SIMULATED) {
-      throw mistake(
+      throw usageError(
           "hunts always run in simulation; for many runs on --cluster %s, use 'campaign'"
-              .formatted(cluster.word()));
+              .formatted(cluster.label()));
     }
     if (options.containsKey(ClusterSettings.IMAGE)
         && !scenarioOptions().containsKey(ClusterSettings.PROGRAM)) {
-      throw mistake("hunts cannot run --image; name the build with --program, or use 'campaign'");
+      throw usageError(
+          "hunts cannot run --image; name the build with --program, or use 'campaign'");
     }
     if (options.keySet().stream().anyMatch(HostSettings.KEYS::contains)) {
-      throw mistake("hunts always run in simulation; for many runs on other hosts, use 'campaign'");
+      throw usageError(
+          "hunts always run in simulation; for many runs on other hosts, use 'campaign'");
     }
   }
 
-  private HuntFile fresh() throws IOException {
+  private HuntFile newHunt() throws IOException {
     var options = scenarioOptions();
     options.replaceAll(ScenarioKey::storedText);
-    GivenOptions given = ScenarioOptions.given(options, file);
+    GivenOptions given = ScenarioOptions.load(options, file);
     boolean seeded = given.text(Scenario.SEED).isPresent();
-    Shard part = shard.read(this);
-    if (!part.whole() && !seeded) {
-      throw mistake(
+    Shard selectedShard = shard.read(this);
+    if (!selectedShard.unsharded() && !seeded) {
+      throw usageError(
           "--shard requires --seed, with the same value for all shards, such as the CI build number");
     }
     HuntFile hunt =
@@ -421,25 +435,27 @@ final class HuntCommand extends FaultlineCommand {
             Optional.ofNullable(file),
             options,
             excluded.stream().map(String::strip).distinct().toList(),
-            part,
+            selectedShard,
             new HuntRecord(),
             new Corpus());
-    hunt.follow(out);
+    hunt.loadBaseline(out);
     return hunt;
   }
 
-  private HuntFile resumed() throws IOException {
+  private HuntFile resumeHunt() throws IOException {
     if (file != null || !scenarioOptions().isEmpty() || shard.isGiven() || !excluded.isEmpty()) {
-      throw mistake(
+      throw usageError(
           "--resume reuses the options that the hunt started with; remove --exclude, -f, --shard and the scenario options");
     }
     return HuntFile.read(out);
   }
 
   private Duration duration() {
-    return time != null
-        ? read("--time-limit", time, HumanDuration::parse)
-        : runs < Long.MAX_VALUE ? Hunt.Limits.AS_LONG_AS_IT_TAKES : untilFound ? LONG : SHORT;
+    return timeLimit != null
+        ? parseOption("--time-limit", timeLimit, HumanDuration::parse)
+        : runs < Long.MAX_VALUE
+            ? Hunt.Limits.UNLIMITED
+            : untilFound ? UNTIL_FOUND_TIME_LIMIT : DEFAULT_TIME_LIMIT;
   }
 
   @Command(
@@ -462,7 +478,7 @@ final class HuntCommand extends FaultlineCommand {
         names = "--out",
         paramLabel = "DIR",
         description = "Directory for hunt.json and the runs with findings. Default: results/runs.")
-    Path out = STANDARD_RUNS;
+    Path out = DEFAULT_RUNS_DIRECTORY;
 
     @Option(
         names = "--regressions",
@@ -475,36 +491,36 @@ final class HuntCommand extends FaultlineCommand {
 
     @Override
     public Integer call() throws IOException, EnvironmentException {
-      Map<Path, HuntFile> parts = new LinkedHashMap<>();
+      Map<Path, HuntFile> shards = new LinkedHashMap<>();
       for (Path directory : directories) {
-        parts.put(directory, HuntFile.read(directory));
+        shards.put(directory, HuntFile.read(directory));
         if (Files.exists(out) && Files.isSameFile(directory, out)) {
-          throw mistake(
+          throw usageError(
               "--out "
                   + out
                   + " contains one of the shards, which would be overwritten; use another directory");
         }
       }
-      HuntFile whole = HuntFile.merge(parts);
-      whole.follow(out);
+      HuntFile merged = HuntFile.merge(shards);
+      merged.loadBaseline(out);
       try {
-        whole.copyRuns(parts, Files.createDirectories(out));
+        merged.copyRuns(shards, Files.createDirectories(out));
       } catch (IOException e) {
-        throw new NotKeptException("hunt", out, e);
+        throw new OutputDirectoryException("hunt", out, e);
       }
       boolean repeatsRuns =
-          whole.record().findings().stream().anyMatch(finding -> finding.kept() == null);
-      GivenOptions given = optionsIfRunnable(whole, repeatsRuns);
+          merged.record().findings().stream().anyMatch(finding -> finding.kept() == null);
+      GivenOptions given = optionsIfRunnable(merged, repeatsRuns);
       if (given != null && repeatsRuns && PatchedJvmCommand.isNeededFor(Scenario.resolve(given))) {
         return PatchedJvmCommand.run(spec);
       }
-      keep(whole, out);
+      save(merged, out);
       ExitCode code =
-          new HuntReport(this, whole, given, out, List.of(), false, json)
+          new HuntReport(this, merged, given, out, List.of(), false, json)
               .show(new RegressionFile(regressions));
-      List<Shard> missing = Shard.missing(parts.values().stream().map(HuntFile::part).toList());
+      List<Shard> missing = Shard.missing(shards.values().stream().map(HuntFile::shard).toList());
       ShardOptions.reportMixedBuilds(
-          parts.values().stream().flatMap(part -> part.record().recordedFingerprint().stream()),
+          shards.values().stream().flatMap(part -> part.record().recordedFingerprint().stream()),
           new RunOutput(err()));
       ShardOptions.reportMissing(missing, new RunOutput(err()));
       return ExitCode.worst(List.of(code, missing.isEmpty() ? ExitCode.VALID : ExitCode.UNKNOWN))
@@ -515,8 +531,8 @@ final class HuntCommand extends FaultlineCommand {
     private @Nullable GivenOptions optionsIfRunnable(HuntFile hunt, boolean repeatsRuns)
         throws IOException {
       try {
-        GivenOptions given = ScenarioOptions.given(hunt.options(), hunt.scenario().orElse(null));
-        var unused = RunSetup.askSimulator(Scenario.resolve(given), Simulator::runsPrograms);
+        GivenOptions given = ScenarioOptions.load(hunt.options(), hunt.scenario().orElse(null));
+        var unused = RunSetup.querySimulator(Scenario.resolve(given), Simulator::runsPrograms);
         return given;
       } catch (UserError e) {
         if (repeatsRuns) {

@@ -1,9 +1,9 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.hunt.CodeFile;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
+import dev.faultline.harness.hunt.MethodCoverageFile;
 import dev.faultline.harness.hunt.OtherRun;
 import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.run.ProgramChecksums;
@@ -41,19 +41,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ends a hunt: stores and shows the shortest run of each kind of finding, then the summary.
  *
- * @param given the options of all runs; null if shards are merged without their system
- * @param runs the directory in which the hunt and its runs are stored
- * @param limits the options to add to the command that continues the hunt
- * @param isInHurry whether there is no time to repeat a run that was not stored
+ * @param commonOptions the options of all runs; null if shards are merged without their system
+ * @param runsDirectory the directory in which the hunt and its runs are stored
+ * @param resumeArguments the options to add to the command that continues the hunt
+ * @param skipsReruns whether there is no time to repeat a run that was not stored
  * @param json whether to print only the summary, as JSON
  */
 record HuntReport(
     FaultlineCommand command,
     HuntFile hunt,
-    @Nullable GivenOptions given,
-    Path runs,
-    List<String> limits,
-    boolean isInHurry,
+    @Nullable GivenOptions commonOptions,
+    Path runsDirectory,
+    List<String> resumeArguments,
+    boolean skipsReruns,
     boolean json) {
 
   /**
@@ -63,10 +63,10 @@ record HuntReport(
    */
   ExitCode show(RegressionFile regressions) throws IOException {
     boolean isInjected =
-        given == null
+        commonOptions == null
             ? hunt.options().containsKey(ClusterSettings.DEVIATION)
-            : given.text(ClusterSettings.DEVIATION).isPresent();
-    listOthers();
+            : commonOptions.text(ClusterSettings.DEVIATION).isPresent();
+    writeOtherRuns();
     List<HuntSummary.Finding> findings = new ArrayList<>();
     // Violations come last, and the first one found very last, so that it becomes 'latest'.
     List<HuntFinding> inOrder = new ArrayList<>(hunt.record().findings()).reversed();
@@ -74,29 +74,36 @@ record HuntReport(
         inOrder.stream().sorted(Comparator.comparing(HuntFinding::broken)).toList()) {
       findings.addFirst(show(finding));
       if (finding.broken() && finding.number() > 0 && !isInjected) {
-        note(finding, regressions);
+        addRegression(finding, regressions);
       }
     }
-    Scenario common = given == null ? null : Scenario.resolve(given);
+    Scenario common = commonOptions == null ? null : Scenario.resolve(commonOptions);
     List<String> points =
         common != null && RunSetup.isSimulatedInProcess(common)
-            ? RunSetup.askSimulator(common, Simulator::coveragePoints)
+            ? RunSetup.querySimulator(common, Simulator::coveragePoints)
             : List.of();
     Optional<String> gap =
-        given == null ? hunt.record().evidenceGap() : hunt.record().evidenceGap(given);
+        commonOptions == null
+            ? hunt.record().evidenceGap()
+            : hunt.record().evidenceGap(commonOptions);
     HuntSummary summary = new HuntSummary(hunt, points, findings, gap);
     if (json) {
-      command.print(JsonFiles.text(summary.document()));
+      command.print(JsonFiles.toJson(summary.document()));
       return summary.exitCode();
     }
     List<String> lines = new ArrayList<>(summary.statistics());
     if (hunt.record().totals().broken() == 0) {
-      new CodeFile(runs).summary().ifPresent(text -> lines.add("code coverage: " + text));
-      if (!isInjected && common != null && RunSetup.ask(common, RaftSystem.class::isInstance)) {
+      new MethodCoverageFile(runsDirectory)
+          .summary()
+          .ifPresent(text -> lines.add("code coverage: " + text));
+      if (!isInjected
+          && common != null
+          && RunSetup.querySystem(common, RaftSystem.class::isInstance)) {
         DetectionRates rates = DetectionRates.measured();
         lines.add(
             "a hunt of this length typically finds %s of the server's %s injectable bugs"
-                .formatted(rates.expected(hunt.record().totals().runs()), rates.byBug().size()));
+                .formatted(
+                    rates.expectedBugsFound(hunt.record().totals().runs()), rates.byBug().size()));
       }
     }
     print("\n");
@@ -107,10 +114,10 @@ record HuntReport(
 
   private String resumeCommand() {
     List<String> resume = new ArrayList<>(List.of("hunt", "--resume"));
-    if (!runs.equals(HuntCommand.STANDARD_RUNS)) {
-      resume.addAll(List.of("--out", ShellCommand.portable(runs)));
+    if (!runsDirectory.equals(HuntCommand.DEFAULT_RUNS_DIRECTORY)) {
+      resume.addAll(List.of("--out", ShellCommand.portablePath(runsDirectory)));
     }
-    resume.addAll(limits);
+    resume.addAll(resumeArguments);
     return ShellCommand.of(resume);
   }
 
@@ -136,32 +143,32 @@ record HuntReport(
    * Returns the commands that reproduce a run. Number 0 denotes a regression run from an earlier
    * hunt, whose options are complete without those of this hunt.
    */
-  static List<String> again(
+  static List<String> reproduceCommands(
       HuntFile hunt, long number, SequencedMap<ScenarioKey<?>, String> options) {
     return number == 0
-        ? ScenarioOptions.again(Map.of(), null, options)
-        : ScenarioOptions.again(hunt.options(), hunt.scenario().orElse(null), options);
+        ? ScenarioOptions.reproduceCommands(Map.of(), null, options)
+        : ScenarioOptions.reproduceCommands(hunt.options(), hunt.scenario().orElse(null), options);
   }
 
   private HuntSummary.Finding show(HuntFinding finding) throws IOException {
-    List<String> again = again(hunt, finding.number(), finding.options());
+    List<String> reproduceCommands = reproduceCommands(hunt, finding.number(), finding.options());
     Optional<RunDirectory> stored =
         Optional.ofNullable(finding.kept())
             .map(directory -> new RunDirectory(Path.of(directory)))
             .filter(directory -> Files.exists(directory.path()));
-    if (stored.isEmpty() && !isInHurry) {
-      stored = repeat(finding, again);
+    if (stored.isEmpty() && !skipsReruns) {
+      stored = rerunAndStore(finding, reproduceCommands);
     }
     Optional<FinishedRun> checked =
         stored.isPresent() ? FinishedRun.read(stored.get()) : Optional.empty();
-    String verdict = (finding.broken() ? ExitCode.INVALID : ExitCode.UNKNOWN).word();
-    Optional<String> directory = stored.map(run -> ShellCommand.portable(run.path()));
+    String verdict = (finding.broken() ? ExitCode.INVALID : ExitCode.UNKNOWN).label();
+    Optional<String> directory = stored.map(run -> ShellCommand.portablePath(run.path()));
     if (checked.isPresent()) {
       stored.get().makeLatest();
       print("\n" + checked.get().screen(style()));
     } else {
       print("\n" + verdict + "  " + finding.summary() + "\n");
-      again.forEach(line -> printLabelled("reproduce", line));
+      reproduceCommands.forEach(line -> printLabelled("reproduce", line));
       directory.ifPresent(path -> printLabelled("directory", path));
     }
     // The run's own headline may be about an accepted or already reported violation.
@@ -174,7 +181,8 @@ record HuntReport(
     }
     if (finding.runs() > 1) {
       String more = NumberText.count(finding.runs() - 1, "more run");
-      printLabelled("similar", finding.others().isEmpty() ? more : more + "; see " + others());
+      printLabelled(
+          "similar", finding.others().isEmpty() ? more : more + "; see " + otherRunsFile());
     }
     finding
         .ids()
@@ -184,14 +192,14 @@ record HuntReport(
         verdict,
         finding.kind(),
         List.copyOf(finding.ids().keySet()),
-        checked.filter(unused -> isHeadline).map(FinishedRun::sentence).orElse(finding.summary()),
+        checked.filter(unused -> isHeadline).map(FinishedRun::headline).orElse(finding.summary()),
         finding.runs(),
-        again,
+        reproduceCommands,
         directory.orElse(null),
         stored
             .map(RunDirectory::reportHtml)
             .filter(Files::exists)
-            .map(ShellCommand::portable)
+            .map(ShellCommand::portablePath)
             .orElse(null));
   }
 
@@ -199,12 +207,12 @@ record HuntReport(
     print(ResultScreen.label(label) + text + "\n");
   }
 
-  private Path others() {
-    return runs.resolve("other-runs.txt");
+  private Path otherRunsFile() {
+    return runsDirectory.resolve("other-runs.txt");
   }
 
   /** Writes the commands of the runs that are not shown, each with what it found. */
-  private void listOthers() throws IOException {
+  private void writeOtherRuns() throws IOException {
     List<String> lines = new ArrayList<>();
     for (HuntFinding finding : hunt.record().findings()) {
       if (!finding.others().isEmpty()) {
@@ -213,14 +221,14 @@ record HuntReport(
                 .formatted(finding.kind(), finding.others().size(), finding.runs()));
       }
       for (OtherRun run : finding.others()) {
-        lines.add("# " + HuntScreen.found(run.number(), run.summary().replace('\n', ' ')));
-        lines.addAll(again(hunt, run.number(), run.options()));
+        lines.add("# " + HuntScreen.findingLine(run.number(), run.summary().replace('\n', ' ')));
+        lines.addAll(reproduceCommands(hunt, run.number(), run.options()));
       }
     }
     if (lines.isEmpty()) {
-      Files.deleteIfExists(others()); // Left over from an earlier hunt.
+      Files.deleteIfExists(otherRunsFile()); // Left over from an earlier hunt.
     } else {
-      Files.write(others(), lines);
+      Files.write(otherRunsFile(), lines);
     }
   }
 
@@ -228,39 +236,41 @@ record HuntReport(
    * Repeats the shortest run of {@code finding} to store it. Returns empty if its cluster does not
    * start.
    */
-  private Optional<RunDirectory> repeat(HuntFinding finding, List<String> again)
+  private Optional<RunDirectory> rerunAndStore(HuntFinding finding, List<String> reproduceCommands)
       throws IOException {
-    if (given == null) {
+    if (commonOptions == null) {
       return Optional.empty();
     }
-    GivenOptions own = GivenOptions.ofOptions(finding.options());
-    Scenario scenario = Scenario.resolve(finding.number() == 0 ? own : given.overlaidWith(own));
-    try (RunSetup preparation = RunSetup.of(scenario, runs, again)) {
-      return Optional.of(new Run(preparation.request(), RunListener.SILENT).execute().directory());
+    GivenOptions runOptions = GivenOptions.ofOptions(finding.options());
+    Scenario scenario =
+        Scenario.resolve(
+            finding.number() == 0 ? runOptions : commonOptions.overlaidWith(runOptions));
+    try (RunSetup setup = RunSetup.of(scenario, runsDirectory, reproduceCommands)) {
+      return Optional.of(new Run(setup.request(), RunListener.SILENT).execute().directory());
     } catch (EnvironmentException unused) {
       return Optional.empty(); // It did not start during the hunt either.
     }
   }
 
   /** Adds the run to the regression file, unless reproducing it requires another file. */
-  private void note(HuntFinding finding, RegressionFile regressions) throws IOException {
+  private void addRegression(HuntFinding finding, RegressionFile regressions) throws IOException {
     if (hunt.scenario().isEmpty()
-        && !ScenarioOptions.again(hunt.options(), null, finding.options()).isEmpty()) {
+        && !ScenarioOptions.reproduceCommands(hunt.options(), null, finding.options()).isEmpty()) {
       SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(hunt.options());
       options.keySet().removeAll(finding.options().keySet());
       options.putAll(finding.options());
-      regressions.add(options, build(finding, options), finding.summary());
+      regressions.add(options, buildId(finding, options), finding.summary());
       printLabelled("added to", regressions.path().toString());
     }
   }
 
   /** Returns the identifier of the programs that had the finding; empty if it is unknown. */
-  private String build(HuntFinding finding, Map<ScenarioKey<?>, String> options)
+  private String buildId(HuntFinding finding, Map<ScenarioKey<?>, String> options)
       throws IOException {
     if (finding.kept() != null) {
       return ProgramChecksums.read(new RunDirectory(Path.of(finding.kept()))).id();
     }
-    if (given == null) {
+    if (commonOptions == null) {
       return "";
     }
     try (RunSetup setup = RunSetup.of(Scenario.resolve(GivenOptions.ofOptions(options)))) {

@@ -16,25 +16,25 @@ import java.util.List;
  */
 final class HuntScreen {
 
-  private static final long REDRAW_NANOS = Duration.ofMillis(200).toNanos();
-  private static final long NEXT_LINE_NANOS = Duration.ofSeconds(10).toNanos();
-  private static final long KEPT_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long REDRAW_INTERVAL_NANOS = Duration.ofMillis(200).toNanos();
+  private static final long LINE_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long SAVE_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final RunOutput output;
   private final LiveLines live;
   private final HuntFile hunt;
   private final Path directory;
-  private final long huntedNanos;
+  private final long earlierElapsedNanos;
   private final long startNanos = System.nanoTime();
   private long lastReportNanos = startNanos;
-  private long keptNanos = startNanos;
+  private long lastSaveNanos = startNanos;
 
   HuntScreen(RunOutput output, HuntFile hunt, Path directory) {
     this.output = output;
     this.live = output.liveLines();
     this.hunt = hunt;
     this.directory = directory;
-    this.huntedNanos = Duration.ofMillis(hunt.record().totals().huntedMillis()).toNanos();
+    this.earlierElapsedNanos = Duration.ofMillis(hunt.record().totals().huntedMillis()).toNanos();
   }
 
   void line(String text) {
@@ -42,23 +42,23 @@ final class HuntScreen {
     output.progress(text);
   }
 
-  void ended(HuntedRun run) throws IOException {
+  void runEnded(HuntedRun run) throws IOException {
     if (hunt.record().add(run)) {
-      line(found(run.number(), run.summary()));
+      line(findingLine(run.number(), run.summary()));
     }
     long now = System.nanoTime();
-    hunt.record().lasted(Duration.ofNanos(huntedNanos + now - startNanos));
+    hunt.record().recordElapsed(Duration.ofNanos(earlierElapsedNanos + now - startNanos));
     boolean redraws = output.mode() == ProgressMode.live;
-    if (now - lastReportNanos >= (redraws ? REDRAW_NANOS : NEXT_LINE_NANOS)) {
+    if (now - lastReportNanos >= (redraws ? REDRAW_INTERVAL_NANOS : LINE_INTERVAL_NANOS)) {
       lastReportNanos = now;
       if (redraws) {
-        live.draw(List.of(words(hunt.record().totals())));
+        live.draw(List.of(progressLine(hunt.record().totals())));
       } else {
-        line(words(hunt.record().totals()));
+        line(progressLine(hunt.record().totals()));
       }
     }
-    if (now - keptNanos >= KEPT_EVERY_NANOS) {
-      keep();
+    if (now - lastSaveNanos >= SAVE_INTERVAL_NANOS) {
+      save();
     }
   }
 
@@ -66,34 +66,35 @@ final class HuntScreen {
    * Returns the line that reports the finding of run {@code number}, where 0 denotes a regression
    * run.
    */
-  static String found(long number, String summary) {
+  static String findingLine(long number, String summary) {
     return (number == 0 ? "regression run: " : "run " + number + ": ") + summary;
   }
 
   /** Erases the progress line and saves the finished hunt. */
   void end() throws IOException {
     live.erase();
-    hunt.record().lasted(Duration.ofNanos(huntedNanos + System.nanoTime() - startNanos));
-    keep();
+    hunt.record()
+        .recordElapsed(Duration.ofNanos(earlierElapsedNanos + System.nanoTime() - startNanos));
+    save();
   }
 
-  private void keep() throws IOException {
-    keptNanos = System.nanoTime();
+  private void save() throws IOException {
+    lastSaveNanos = System.nanoTime();
     hunt.write(directory);
   }
 
   /** Returns the line that counts the runs so far and their verdicts. */
-  static String words(HuntRecord.Totals totals) {
+  static String progressLine(HuntRecord.Totals totals) {
     return "%s in %s: %s failed, %s inconclusive"
         .formatted(
             NumberText.count(totals.runs(), "run"),
-            time(totals.huntedMillis()),
+            formatDuration(totals.huntedMillis()),
             NumberText.count(totals.broken()),
             NumberText.count(totals.undecided()));
   }
 
   /** Formats a duration, in hours and minutes if it is an hour or more. */
-  static String time(long millis) {
+  static String formatDuration(long millis) {
     Duration time = Duration.ofMillis(millis);
     return time.toHours() < 1
         ? NumberText.duration(time.toNanos())

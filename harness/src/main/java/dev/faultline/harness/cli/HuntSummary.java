@@ -2,9 +2,9 @@ package dev.faultline.harness.cli;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Maps;
-import dev.faultline.harness.hunt.Exercised;
-import dev.faultline.harness.hunt.HuntFigures;
+import dev.faultline.harness.hunt.ExercisedCounts;
 import dev.faultline.harness.hunt.HuntFile;
+import dev.faultline.harness.hunt.HuntMetrics;
 import dev.faultline.harness.hunt.HuntRecord;
 import dev.faultline.harness.hunt.SiteCoverage;
 import dev.faultline.results.ExitCode;
@@ -26,12 +26,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a hunt, as text or as the output of {@code --json}.
  *
- * @param points the coverage points that the system declares before it runs
+ * @param coveragePoints the coverage points that the system declares before it runs
  * @param findings one for each kind, violations first
  * @param evidenceGap what the hunt has not tested, which keeps it from passing
  */
 record HuntSummary(
-    HuntFile hunt, List<String> points, List<Finding> findings, Optional<String> evidenceGap) {
+    HuntFile hunt,
+    List<String> coveragePoints,
+    List<Finding> findings,
+    Optional<String> evidenceGap) {
 
   /** More would push the verdict off a small terminal. All are shown in full above it. */
   private static final int MAX_FURTHER_FINDINGS = 3;
@@ -77,7 +80,7 @@ record HuntSummary(
       long operations,
       long huntedMillis,
       long simulatedMillis,
-      Exercised exercised,
+      ExercisedCounts exercised,
       SeriesEvidence evidence,
       Map<String, Long> accepted,
       Coverage coverage,
@@ -91,7 +94,7 @@ record HuntSummary(
   ExitCode exitCode() {
 
     // A shard may have been assigned no runs, which is not a failure.
-    boolean isEmptyShard = totals().runs() == 0 && !hunt.part().whole();
+    boolean isEmptyShard = totals().runs() == 0 && !hunt.shard().unsharded();
     return SeriesEvidence.verdict(
         List.of(
             totals().broken() > 0 ? ExitCode.INVALID : ExitCode.VALID,
@@ -103,7 +106,7 @@ record HuntSummary(
     HuntRecord.Totals totals = totals();
     return new Document(
         1,
-        exitCode().word(),
+        exitCode().label(),
         hunt.seed().toString(),
         totals.runs(),
         totals.broken(),
@@ -122,14 +125,14 @@ record HuntSummary(
   private @Nullable CallSites callSites() {
     SiteCoverage sites = hunt.record().callSites();
     List<String> notHit = sites.notHit();
-    return sites.seen() == 0
+    return sites.reachedCount() == 0
         ? null
-        : new CallSites(sites.seen(), sites.seen() - notHit.size(), notHit);
+        : new CallSites(sites.reachedCount(), sites.reachedCount() - notHit.size(), notHit);
   }
 
   private Coverage coverage() {
     Map<String, Long> runs = hunt.record().moments();
-    Set<String> all = new LinkedHashSet<>(points);
+    Set<String> all = new LinkedHashSet<>(coveragePoints);
     all.addAll(runs.keySet()); // A program's own assertions are known only once it has run.
     List<String> missed = all.stream().filter(point -> runs.getOrDefault(point, 0L) == 0).toList();
     return new Coverage(all.size() - missed.size(), all.size(), missed);
@@ -166,7 +169,7 @@ record HuntSummary(
         .nearest()
         .forEach((assertion, closest) ->
             lines.add("closest approach to '" + assertion + "': " + closest));
-    lines.add(HuntScreen.words(totals));
+    lines.add(HuntScreen.progressLine(totals));
     if (isDetailed && record.evidence().weak() > 0) {
       lines.add(
           NumberText.count(record.evidence().weak(), "run")
@@ -176,39 +179,39 @@ record HuntSummary(
         "simulated: %s operations in %s (%sx real time)"
             .formatted(
                 NumberText.count(totals.operations()),
-                HuntScreen.time(totals.simulatedMillis()),
+                HuntScreen.formatDuration(totals.simulatedMillis()),
                 NumberText.rounded(
                     (double) totals.simulatedMillis() / Math.max(1, totals.huntedMillis()))));
-    Exercised tried = record.exercised();
-    if (!tried.workloads().isEmpty()) {
-      lines.add("workloads (runs): " + counted(tried.workloads()));
-      lines.add("faults (runs): " + counted(tried.faults()));
+    ExercisedCounts exercised = record.exercised();
+    if (!exercised.workloads().isEmpty()) {
+      lines.add("workloads (runs): " + formatCounts(exercised.workloads()));
+      lines.add("faults (runs): " + formatCounts(exercised.faults()));
     }
     // Other kinds have too many variants for the screen, and they differ less.
     Map<String, Long> faultVariants =
-        Maps.filterKeys(tried.faultVariants(), name -> name.matches("(disk|until):.*"));
+        Maps.filterKeys(exercised.faultVariants(), name -> name.matches("(disk|until):.*"));
     if (!faultVariants.isEmpty()) {
-      lines.add("fault variants (runs; all are in hunt.json): " + counted(faultVariants));
+      lines.add("fault variants (runs; all are in hunt.json): " + formatCounts(faultVariants));
     }
-    if (!tried.variants().isEmpty()) {
+    if (!exercised.variants().isEmpty()) {
       lines.add("system variants (runs):");
-      bySetting(tried.variants()).forEach((name, runs) -> lines.add("  " + name + ": " + runs));
+      bySetting(exercised.variants()).forEach((name, runs) -> lines.add("  " + name + ": " + runs));
     }
     if (!record.acceptedRuns().isEmpty()) {
-      lines.add("accepted findings (runs): " + counted(record.acceptedRuns()));
+      lines.add("accepted findings (runs): " + formatCounts(record.acceptedRuns()));
       record.broadAcceptances().forEach(warning -> lines.add("warning: " + warning));
     }
-    if (!tried.simulatorFaults().isEmpty()) {
-      lines.add("optional simulator faults (runs): " + counted(tried.simulatorFaults()));
+    if (!exercised.simulatorFaults().isEmpty()) {
+      lines.add("optional simulator faults (runs): " + formatCounts(exercised.simulatorFaults()));
     }
     if (isDetailed) {
       record.figures().summary().ifPresent(costs -> lines.add("on average: " + costs));
     }
-    HuntFigures earlier = record.earlierFigures();
+    HuntMetrics earlier = record.earlierFigures();
     if (earlier != null) {
       record
           .figures()
-          .moreThan(earlier)
+          .regressionsSince(earlier)
           .forEach(more -> lines.add("performance regression: " + more));
     }
     return lines;
@@ -220,18 +223,18 @@ record HuntSummary(
     variants.forEach((variant, runs) -> {
       String[] parts = variant.split("=", 2);
       String value = parts[parts.length - 1] + " (" + NumberText.count(runs) + ")";
-      settings.merge(parts[0], ScreenText.unbroken(value), (some, more) -> some + ", " + more);
+      settings.merge(parts[0], ScreenText.nonBreaking(value), (some, more) -> some + ", " + more);
     });
     return settings;
   }
 
-  private static String counted(Map<String, Long> runs) {
+  private static String formatCounts(Map<String, Long> runs) {
     return runs.isEmpty()
         ? "none"
         : runs.entrySet().stream()
             .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
             .map(entry ->
-                ScreenText.unbroken(entry.getKey() + " " + NumberText.count(entry.getValue())))
+                ScreenText.nonBreaking(entry.getKey() + " " + NumberText.count(entry.getValue())))
             .collect(Collectors.joining(", "));
   }
 
@@ -250,14 +253,14 @@ record HuntSummary(
                       hunt.record().acceptedRuns().isEmpty() ? "" : "new ",
                       NumberText.count(totals().runs(), "run"))
               : evidenceGap.orElse("a run was inconclusive");
-      return new ResultScreen(style, exitCode().word(), headline).endWith("continue", resume);
+      return new ResultScreen(style, exitCode().label(), headline).endWith("continue", resume);
     }
     Finding first = findings.getFirst();
     ResultScreen screen = new ResultScreen(style, first.verdict(), first.summary());
-    int room = style.width() - ResultScreen.label("").length() - 1;
+    int availableWidth = style.width() - ResultScreen.label("").length() - 1;
     for (Finding other : findings.stream().skip(1).limit(MAX_FURTHER_FINDINGS).toList()) {
       String line = other.verdict() + " " + other.summary().replace('\n', ' ');
-      String shown = ScreenText.fitting(line, room);
+      String shown = ScreenText.truncate(line, availableWidth);
       screen.verbatim("also", shown.equals(line) ? line : shown + "…");
     }
     int more = findings.size() - 1 - MAX_FURTHER_FINDINGS;

@@ -74,7 +74,7 @@ final class InspectCommand extends FaultlineCommand {
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
-    Duration time = read("--at", at, HumanDuration::parse);
+    Duration time = parseOption("--at", at, HumanDuration::parse);
     RunDirectory directory =
         RunDirectory.open(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
     GivenOptions options = GivenOptions.read(directory.scenarioYaml());
@@ -90,7 +90,7 @@ final class InspectCommand extends FaultlineCommand {
     History stored = HistoryReader.read(directory.historyNdjson());
     long lastNanos = stored.size() == 0 ? 0 : stored.event(stored.size() - 1).timeNanos();
     if (time.toNanos() > lastNanos) {
-      throw mistake("--at: the run ended at " + NumberText.seconds(lastNanos) + " s");
+      throw usageError("--at: the run ended at " + NumberText.seconds(lastNanos) + " s");
     }
     events.check(this, scenario);
     try (RunSetup setup = RunSetup.of(scenario)) {
@@ -99,13 +99,13 @@ final class InspectCommand extends FaultlineCommand {
       }
       ReplayCheck.changedPrograms(directory, setup.request()).ifPresent(new RunOutput(err())::note);
       Path target = createTarget(directory, time);
-      CompletableFuture<Void> end = new CompletableFuture<>();
-      try (GracefulExit unused = new GracefulExit(() -> end.complete(null))) {
+      CompletableFuture<Void> stopSignal = new CompletableFuture<>();
+      try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(null))) {
         return report(
-            events.watching(
+            events.executeWithEventLog(
                 this,
                 setup.request(),
-                request -> Inspection.of(request, stored, time, target, end)),
+                request -> Inspection.of(request, stored, time, target, stopSignal)),
             time,
             target);
       }
@@ -125,12 +125,12 @@ final class InspectCommand extends FaultlineCommand {
 
   private int report(Optional<Inspection> result, Duration time, Path target) {
     ScreenStyle style = new RunOutput(err()).style();
-    String unknown = ExitCode.UNKNOWN.word();
+    String unknown = ExitCode.UNKNOWN.label();
     String instant = NumberText.seconds(time.toNanos()) + " s";
     if (result.isEmpty()) {
       print(
           new ResultScreen(style, unknown, "the replay ended before " + instant)
-              .endWith("logs", ShellCommand.portable(target.resolve("logs"))));
+              .endWith("logs", ShellCommand.portablePath(target.resolve("logs"))));
       return ExitCode.UNKNOWN.status();
     }
     Inspection inspection = result.get();
@@ -155,10 +155,12 @@ final class InspectCommand extends FaultlineCommand {
         .ifPresent(core ->
             screen.verbatim(
                 "debug",
-                ShellCommand.words(
+                ShellCommand.joinQuoted(
                     List.of(
-                        "gdb", core.program().toString(), ShellCommand.portable(core.file())))));
-    print(screen.endWith("files", ShellCommand.portable(target)));
+                        "gdb",
+                        core.program().toString(),
+                        ShellCommand.portablePath(core.file())))));
+    print(screen.endWith("files", ShellCommand.portablePath(target)));
     return inspection.divergence().isPresent() ? ExitCode.UNKNOWN.status() : 0;
   }
 

@@ -43,20 +43,20 @@ final class JarCommand extends FaultlineCommand {
     Path jar = out != null ? out : folder.resolve(folder.toRealPath().getFileName() + ".jar");
     Path classes = Files.createTempDirectory("faultline-jar");
     try {
-      List<String> words =
+      List<String> arguments =
           new ArrayList<>(
               List.of("-cp", System.getProperty("java.class.path"), "-d", classes.toString()));
-      words.addAll(List.of("-encoding", "UTF-8", "-parameters", "-proc:none"));
-      words.addAll(sources);
-      if (!run("javac", words)) {
+      arguments.addAll(List.of("-encoding", "UTF-8", "-parameters", "-proc:none"));
+      arguments.addAll(sources);
+      if (!run("javac", arguments)) {
         return ExitCode.BAD_INPUT.status();
       }
-      words = new ArrayList<>(List.of("--create", "--file", jar.toString()));
-      words.addAll(List.of("-C", classes.toString(), "."));
+      arguments = new ArrayList<>(List.of("--create", "--file", jar.toString()));
+      arguments.addAll(List.of("-C", classes.toString(), "."));
       if (Files.isDirectory(folder.resolve("META-INF"))) {
-        words.addAll(List.of("-C", folder.toString(), "META-INF"));
+        arguments.addAll(List.of("-C", folder.toString(), "META-INF"));
       }
-      if (!run("jar", words)) {
+      if (!run("jar", arguments)) {
         return ExitCode.UNKNOWN.status();
       }
     } finally {
@@ -77,7 +77,7 @@ final class JarCommand extends FaultlineCommand {
     }
   }
 
-  private boolean run(String tool, List<String> words) throws EnvironmentException {
+  private boolean run(String tool, List<String> arguments) throws EnvironmentException {
     ToolProvider found =
         ToolProvider.findFirst(tool)
             .orElseThrow(() ->
@@ -87,6 +87,6 @@ final class JarCommand extends FaultlineCommand {
                         + " has no "
                         + tool,
                     "Set JAVA_HOME to a full JDK."));
-    return found.run(err(), err(), words.toArray(String[]::new)) == 0;
+    return found.run(err(), err(), arguments.toArray(String[]::new)) == 0;
   }
 }

@@ -46,7 +46,7 @@ final class ListCommand extends FaultlineCommand {
   /** On a terminal, a longer name gets a line of its own. */
   private static final int MAX_NAME_WIDTH = 26;
 
-  enum What {
+  enum Topic {
     WORKLOADS("Operations that clients run (--workload)"),
     FAULTS("Faults to inject (--faults)"),
     SIMULATOR_FAULTS("Background faults of the simulator (--with, --without)"),
@@ -57,7 +57,7 @@ final class ListCommand extends FaultlineCommand {
 
     private final String description;
 
-    What(String description) {
+    Topic(String description) {
       this.description = description;
     }
 
@@ -72,7 +72,7 @@ final class ListCommand extends FaultlineCommand {
       arity = "0..1",
       paramLabel = "TOPIC",
       description = "One of: ${COMPLETION-CANDIDATES}. Without a topic, describe the topics.")
-  @Nullable What what;
+  @Nullable Topic topic;
 
   @Option(
       names = "--plugin",
@@ -90,18 +90,21 @@ final class ListCommand extends FaultlineCommand {
   @Override
   public Integer call() throws IOException {
     Map<String, String> rows = new LinkedHashMap<>();
-    if (what == null) {
-      Arrays.stream(What.values()).forEach(each -> rows.put("list " + each, each.description));
+    if (topic == null) {
+      Arrays.stream(Topic.values()).forEach(each -> rows.put("list " + each, each.description));
     } else {
       try (URLClassLoader loader = Plugins.loader(plugins)) {
-        add(what, loader, rows);
+        add(topic, loader, rows);
       }
     }
-    int names = rows.keySet().stream().mapToInt(String::length).max().orElse(0);
-    int column = Math.min(names, MAX_NAME_WIDTH) + 2;
+    int nameWidth = rows.keySet().stream().mapToInt(String::length).max().orElse(0);
+    int column = Math.min(nameWidth, MAX_NAME_WIDTH) + 2;
     rows.forEach((name, description) ->
         CommandHelp.row(
-                name, description, RunOutput.isTerminal() ? column : names + 2, RunOutput.columns())
+                name,
+                description,
+                RunOutput.isTerminal() ? column : nameWidth + 2,
+                RunOutput.columns())
             .forEach(out()::println));
     return 0;
   }
@@ -117,32 +120,32 @@ final class ListCommand extends FaultlineCommand {
                   .with(
                       ClusterSettings.PLUGIN,
                       plugins.stream().map(Path::toString).collect(Collectors.joining(","))));
-      faults.addAll(RunSetup.ask(scenario, SystemUnderTest::faults));
+      faults.addAll(RunSetup.querySystem(scenario, SystemUnderTest::faults));
     }
     ServiceLoader.load(FaultProvider.class, loader).forEach(faults::add);
     return faults;
   }
 
   /** Returns the cluster kinds that support {@code fault}, as text for the listing. */
-  private static String usable(FaultProvider fault) {
+  private static String supportedClusters(FaultProvider fault) {
     return Arrays.stream(ClusterKind.values())
-        .map(ClusterKind::word)
+        .map(ClusterKind::label)
         .filter(kind -> fault.refusal(kind).isEmpty())
         .collect(Collectors.joining(", ", "--cluster ", ""));
   }
 
-  private void add(What what, ClassLoader loader, Map<String, String> rows) {
-    switch (what) {
+  private void add(Topic topic, ClassLoader loader, Map<String, String> rows) {
+    switch (topic) {
       case WORKLOADS ->
-          WorkloadCatalog.in(loader)
+          WorkloadCatalog.load(loader)
               .all()
               .forEach(workload -> rows.put(workload.name(), workload.description()));
       case FAULTS -> {
-        for (FaultProvider own : customFaults(loader)) {
-          rows.put(own.name(), own.description() + " (" + usable(own) + ")");
+        for (FaultProvider custom : customFaults(loader)) {
+          rows.put(custom.name(), custom.description() + " (" + supportedClusters(custom) + ")");
         }
         for (StandardFault kind : StandardFault.values()) {
-          rows.put(kind.word(), kind.description());
+          rows.put(kind.label(), kind.description());
           kind.variants()
               .forEach(variant ->
                   rows.put("  " + new FaultSpec(kind, variant), kind.description(variant)));
@@ -151,7 +154,7 @@ final class ListCommand extends FaultlineCommand {
       case SIMULATOR_FAULTS -> {
         for (SimulatorFault fault : SimulatorFault.values()) {
           String optIn = SimulatorFault.OPT_IN.contains(fault) ? " Requires --with." : "";
-          rows.put(fault.word(), fault.description() + optIn);
+          rows.put(fault.label(), fault.description() + optIn);
         }
       }
       case CHECKERS -> rows.putAll(new Checkers().descriptions());
@@ -160,21 +163,23 @@ final class ListCommand extends FaultlineCommand {
         rows.putAll(SpecialModels.descriptions());
       }
       case SYSTEMS -> {
-        Systems.in(loader).all().forEach(system -> rows.put(system.name(), system.description()));
+        Systems.discover(loader)
+            .all()
+            .forEach(system -> rows.put(system.name(), system.description()));
         rows.putAll(BuiltInSystems.descriptions());
       }
       case DEVIATIONS -> {
-        for (SystemUnderTest system : Systems.in(loader).all()) {
-          for (SystemUnderTest.KnownBug known : system.deviations()) {
+        for (SystemUnderTest system : Systems.discover(loader).all()) {
+          for (SystemUnderTest.KnownBug bug : system.deviations()) {
             // raft-server has the same deviations as raft.
-            rows.putIfAbsent(known.name(), known.summary() + switchedOnIn(system));
+            rows.putIfAbsent(bug.name(), bug.summary() + systemHint(system));
           }
         }
       }
     }
   }
 
-  private static String switchedOnIn(SystemUnderTest system) {
+  private static String systemHint(SystemUnderTest system) {
     return system.name().equals(ClusterSettings.SYSTEM.defaultText())
         ? ""
         : " (--system " + system.name() + ")";

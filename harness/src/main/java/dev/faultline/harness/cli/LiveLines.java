@@ -17,7 +17,7 @@ final class LiveLines {
   private final PrintWriter out;
   private final IntSupplier width;
   private int columns;
-  private List<String> drawn = List.of();
+  private List<String> drawnLines = List.of();
 
   LiveLines(PrintWriter out, IntSupplier width) {
     this.out = out;
@@ -26,30 +26,31 @@ final class LiveLines {
 
   /** Replaces the previously drawn lines with {@code lines}. */
   void draw(List<String> lines) {
-    takeAway();
-    int most = Math.max(1, columns - 1); // Some terminals wrap once the last column is filled.
-    drawn =
+    eraseWithoutFlush();
+    int maxWidth = Math.max(1, columns - 1); // Some terminals wrap once the last column is filled.
+    drawnLines =
         lines.stream()
             .map(line ->
-                ScreenText.fitting(ControlCharacters.escape(line).replaceAll("\\s", " "), most))
+                ScreenText.truncate(
+                    ControlCharacters.escape(line).replaceAll("\\s", " "), maxWidth))
             .toList();
-    drawn.forEach(line -> out.print(line + "\n"));
+    drawnLines.forEach(line -> out.print(line + "\n"));
     out.flush();
   }
 
   /** Erases the lines, so that subsequent output takes their place. */
   void erase() {
-    takeAway();
+    eraseWithoutFlush();
     out.flush();
   }
 
-  private void takeAway() {
+  private void eraseWithoutFlush() {
     columns = width.getAsInt();
-    int rows = drawn.stream().mapToInt(this::rows).sum();
+    int rows = drawnLines.stream().mapToInt(this::rows).sum();
     if (rows > 0) {
       out.print(ESCAPE + rows + "A" + ESCAPE + "J");
     }
-    drawn = List.of();
+    drawnLines = List.of();
   }
 
   /**
@@ -57,6 +58,6 @@ final class LiveLines {
    * been narrowed since it was drawn.
    */
   private int rows(String line) {
-    return Math.max(1, Math.ceilDiv(ScreenText.columns(line), columns));
+    return Math.max(1, Math.ceilDiv(ScreenText.displayWidth(line), columns));
   }
 }

@@ -98,7 +98,7 @@ public final class Main {
       PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
       System.setOut(TerminalWriter.filter(System.out)); // For logging, drivers and libraries.
       System.setErr(TerminalWriter.filter(System.err));
-      System.exit(PatchedJvmCommand.exitStatus(executeAnyhow(out, err, args)));
+      System.exit(PatchedJvmCommand.exitStatus(executeCatchingErrors(out, err, args)));
     } catch (Throwable e) {
       try {
         System.err.println(e);
@@ -113,12 +113,12 @@ public final class Main {
    * catches only exceptions.
    */
   @SuppressWarnings("CatchThrowable")
-  private static int executeAnyhow(PrintWriter out, PrintWriter err, String... args) {
+  private static int executeCatchingErrors(PrintWriter out, PrintWriter err, String... args) {
     try {
       return execute(out, err, args);
     } catch (Throwable e) {
-      if (ErrorReport.isShortage(e)) {
-        say("out of memory, threads or file descriptors: " + ErrorReport.rootOf(e), err);
+      if (ErrorReport.isResourceExhaustion(e)) {
+        say("out of memory, threads or file descriptors: " + ErrorReport.rootCause(e), err);
         say("Raise FAULTLINE_HEAP, ulimit -n or ulimit -u.", err);
         return NOT_READY;
       }
@@ -139,9 +139,9 @@ public final class Main {
       status =
           isCheck(args)
               ? check(out, err, args)
-              : commandLine(ScenarioOptions.ofPlugins(args)).setOut(out).setErr(err).execute(args);
+              : commandLine(ScenarioOptions.pluginKeys(args)).setOut(out).setErr(err).execute(args);
     } catch (UserError e) {
-      status = complain(e, err);
+      status = reportError(e, err);
     }
     out.flush();
     err.flush();
@@ -175,16 +175,16 @@ public final class Main {
   /**
    * Builds the picocli command line with all subcommands.
    *
-   * @param ofPlugins the scenario keys that workloads in plugins define
+   * @param pluginKeys the scenario keys that workloads in plugins define
    */
-  private static CommandLine commandLine(List<ScenarioKey<?>> ofPlugins) {
+  private static CommandLine commandLine(List<ScenarioKey<?>> pluginKeys) {
     CommandLine commandLine = new CommandLine(new Root());
     commands().forEach(commandLine::addSubcommand);
     ServiceLoader.load(MaintainersCommand.class).forEach(commandLine::addSubcommand);
     commandLine
         .getSubcommands()
         .values()
-        .forEach(sub -> ScenarioOptions.addTo(sub.getCommandSpec(), ofPlugins));
+        .forEach(sub -> ScenarioOptions.addTo(sub.getCommandSpec(), pluginKeys));
     return configure(commandLine);
   }
 
@@ -204,22 +204,22 @@ public final class Main {
         });
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
     CommandHelp.install(commandLine);
-    commandLine.setParameterExceptionHandler((mistake, unused) -> complain(mistake));
+    commandLine.setParameterExceptionHandler((error, unused) -> reportError(error));
     commandLine.setExecutionExceptionHandler(
-        (failure, command, unused) -> complain(failure, command.getErr()));
+        (failure, command, unused) -> reportError(failure, command.getErr()));
     return commandLine;
   }
 
   /** Prints a usage error with a pointer to the command's help, and returns the exit status. */
-  private static int complain(CommandLine.ParameterException mistake) {
-    CommandLine command = mistake.getCommandLine();
+  private static int reportError(CommandLine.ParameterException error) {
+    CommandLine command = error.getCommandLine();
     String help =
         ShellCommand.of(
             Stream.concat(
                     Arrays.stream(command.getCommandSpec().qualifiedName(" ").split(" ")).skip(1),
                     Stream.of("--help"))
                 .toList());
-    say(ErrorReport.text(mistake) + " (see " + help + ")", command.getErr());
+    say(ErrorReport.text(error) + " (see " + help + ")", command.getErr());
     return ExitCode.BAD_INPUT.status();
   }
 
@@ -227,7 +227,7 @@ public final class Main {
    * Prints a failure and returns its exit status. A stack trace is printed only for internal
    * errors.
    */
-  private static int complain(Exception failure, PrintWriter err) {
+  private static int reportError(Exception failure, PrintWriter err) {
     ExitCode code = ErrorReport.exitCode(failure);
     if (code == ExitCode.INTERNAL_ERROR) {
       err.println("faultline: internal error; please report it with this stack trace");

@@ -41,7 +41,7 @@ final class OptionAliases {
           .or(() -> Optional.ofNullable(ALIASES.get(name)));
     }
     // Where a command has both --time-limit and --fault-duration, --for means the time limit.
-    return Optional.of("--" + key.storedWord())
+    return Optional.of("--" + key.storedName())
         .filter(alias -> !alias.equals(option.longestName()))
         .filter(alias ->
             command.options().stream()

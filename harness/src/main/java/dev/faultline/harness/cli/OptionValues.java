@@ -23,7 +23,7 @@ final class OptionValues {
    */
   static @Nullable Iterable<String> of(ScenarioKey<?> key) {
     return switch (key.word()) {
-      case "cluster" -> () -> Stream.of(ClusterKind.values()).map(ClusterKind::word).iterator();
+      case "cluster" -> () -> Stream.of(ClusterKind.values()).map(ClusterKind::label).iterator();
       case "system" ->
           () ->
               Stream.concat(
@@ -33,9 +33,9 @@ final class OptionValues {
       case "workload" -> () -> Workloads.ALL.stream().map(WorkloadFactory::name).iterator();
       case "faults" ->
           () -> Stream.concat(FaultSpec.names().stream(), Stream.of("none")).iterator();
-      case "with" -> () -> SimulatorFault.OPT_IN.stream().map(SimulatorFault::word).iterator();
+      case "with" -> () -> SimulatorFault.OPT_IN.stream().map(SimulatorFault::label).iterator();
       case "without" ->
-          () -> Stream.of(SimulatorFault.values()).map(SimulatorFault::word).iterator();
+          () -> Stream.of(SimulatorFault.values()).map(SimulatorFault::label).iterator();
       case "deviation" ->
           () ->
               Systems.ofClassPath().all().stream()

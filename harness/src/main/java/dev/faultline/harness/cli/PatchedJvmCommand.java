@@ -3,7 +3,7 @@ package dev.faultline.harness.cli;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.cluster.Platform;
-import dev.faultline.harness.process.ParentDeath;
+import dev.faultline.harness.process.ParentDeathSignal;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.Simulator;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 final class PatchedJvmCommand {
 
   /** Internal exit code by which a hunt asks to be continued in a new JVM. Users never see it. */
-  static final int CONTINUE = 75;
+  static final int CONTINUE_IN_NEW_JVM = 75;
 
   /**
    * The child's exit code for {@link ExitCode#INVALID}. The usual code is ambiguous, because a JVM
@@ -31,7 +31,7 @@ final class PatchedJvmCommand {
   private static final int INVALID_IN_CHILD = 76;
 
   /** The exit code of a process killed by SIGKILL, for example by the OOM killer. */
-  private static final int KILLED = 137;
+  private static final int SIGKILL_EXIT_CODE = 137;
 
   /** Maximum number of runs per patched JVM, since each run leaks some memory. */
   static final int MAX_RUNS = 100;
@@ -40,18 +40,18 @@ final class PatchedJvmCommand {
    * Minimum hunt size at which C2 is enabled for Linux programs, where it pays off from the fifth
    * run.
    */
-  private static final Effort LONG_FOR_LINUX = new Effort(10, Duration.ofMinutes(2));
+  private static final HuntSize C2_THRESHOLD_LINUX = new HuntSize(10, Duration.ofMinutes(2));
 
   /**
    * Minimum hunt size at which C2 is enabled for Java servers. Compiling them takes minutes, which
    * pays off only over a JVM's full number of runs.
    */
-  private static final Effort LONG_FOR_JAVA = new Effort(MAX_RUNS, Duration.ofMinutes(10));
+  private static final HuntSize C2_THRESHOLD_JAVA = new HuntSize(MAX_RUNS, Duration.ofMinutes(10));
 
-  private record Effort(long runs, Duration time) {
+  private record HuntSize(long runs, Duration time) {
 
-    boolean reaches(Effort least) {
-      return runs >= least.runs && time.compareTo(least.time) >= 0;
+    boolean reaches(HuntSize threshold) {
+      return runs >= threshold.runs && time.compareTo(threshold.time) >= 0;
     }
   }
 
@@ -62,20 +62,21 @@ final class PatchedJvmCommand {
    * and {@code time}.
    */
   static Compilers compilers(Scenario common, long runs, Duration time) {
-    Effort most = new Effort(runs, time);
+    HuntSize size = new HuntSize(runs, time);
     boolean isLong =
-        most.reaches(LONG_FOR_JAVA) || (most.reaches(LONG_FOR_LINUX) && takesLinuxPrograms(common));
+        size.reaches(C2_THRESHOLD_JAVA)
+            || (size.reaches(C2_THRESHOLD_LINUX) && usesLinuxSimulator(common));
     return isLong ? Compilers.BOTH : Compilers.FIRST;
   }
 
-  private static boolean takesLinuxPrograms(Scenario scenario) {
-    return RunSetup.askSimulator(
+  private static boolean usesLinuxSimulator(Scenario scenario) {
+    return RunSetup.querySimulator(
         scenario, simulator -> simulator.platform() == Platform.LINUX_SIMULATOR);
   }
 
   /** Returns whether this JVM is the patched child. */
   static boolean isChild() {
-    return PatchedJvm.find().filter(PatchedJvm::isCurrent).isPresent();
+    return PatchedJvm.find().filter(PatchedJvm::isThisJvmPatched).isPresent();
   }
 
   /** Returns whether the command must be re-executed in order to simulate {@code scenario}. */
@@ -100,17 +101,19 @@ final class PatchedJvmCommand {
     return run(command.root().commandLine().getParseResult().originalArgs(), compilers);
   }
 
-  static int run(List<String> words, Compilers compilers) throws EnvironmentException, IOException {
+  static int run(List<String> arguments, Compilers compilers)
+      throws EnvironmentException, IOException {
     PatchedJvm patched = PatchedJvm.find().orElseThrow();
     Process jvm =
         new ProcessBuilder(
-                ParentDeath.endsInOrder(patched.command(Main.class.getName(), words, compilers)))
+                ParentDeathSignal.withSigterm(
+                    patched.command(Main.class.getName(), arguments, compilers)))
             .inheritIO()
             .start();
     // On shutdown, let the child print its findings so far. It receives Ctrl-C too.
     try (GracefulExit unused = new GracefulExit(jvm::destroy)) {
       int status = jvm.onExit().join().exitValue();
-      if (status == ExitCode.INVALID.status() || status == KILLED) {
+      if (status == ExitCode.INVALID.status() || status == SIGKILL_EXIT_CODE) {
         throw new EnvironmentException(
             "the simulator's JVM exited unexpectedly with code " + status,
             "It may have run out of memory. FAULTLINE_HEAP sets its heap size, such as 4g.");

@@ -8,36 +8,38 @@ import java.util.Locale;
 /** Prints the progress of a run line by line, in a form that suits log files. */
 final class PlainProgress implements RunListener {
 
-  private static final Duration EVERY = Duration.ofSeconds(10);
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   private final PrintWriter out;
-  private Duration nextLine = EVERY;
+  private Duration nextLineAt = INTERVAL;
 
   PlainProgress(PrintWriter out) {
     this.out = out;
   }
 
   @Override
-  public void phase(String what) {
-    out.println("         " + what);
+  public void phase(String description) {
+    out.println("         " + description);
   }
 
   @Override
-  public void event(Duration sinceStart, String what) {
-    out.println(timed(sinceStart, what));
+  public void event(Duration sinceStart, String description) {
+    out.println(withElapsedTime(sinceStart, description));
   }
 
-  /** Returns {@code what} prefixed with the elapsed time, such as {@code " 12.4s heal all"}. */
-  static String timed(Duration sinceStart, String what) {
-    return String.format(Locale.ROOT, "%7.1fs %s", sinceStart.toMillis() / 1e3, what);
+  /**
+   * Returns {@code description} prefixed with the elapsed time, such as {@code " 12.4s heal all"}.
+   */
+  static String withElapsedTime(Duration sinceStart, String description) {
+    return String.format(Locale.ROOT, "%7.1fs %s", sinceStart.toMillis() / 1e3, description);
   }
 
   @Override
-  public void progress(Standing standing) {
-    if (standing.sinceStart().compareTo(nextLine) < 0) {
+  public void progress(Progress status) {
+    if (status.sinceStart().compareTo(nextLineAt) < 0) {
       return;
     }
-    nextLine = standing.sinceStart().plus(EVERY);
-    event(standing.sinceStart(), standing.operations().words() + "  " + standing.leader());
+    nextLineAt = status.sinceStart().plus(INTERVAL);
+    event(status.sinceStart(), status.operations().format() + "  " + status.leader());
   }
 }

@@ -6,14 +6,14 @@ import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.automatic.CombinedVerdict;
 import dev.faultline.checkers.automatic.DeclaredGuarantee;
+import dev.faultline.checkers.history.EventMember;
 import dev.faultline.checkers.history.EventOrder;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFolder;
 import dev.faultline.checkers.history.HistoryFormat;
 import dev.faultline.checkers.history.HistoryImport;
-import dev.faultline.checkers.history.Member;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
-import dev.faultline.checkers.revisions.ReportedWatches;
+import dev.faultline.checkers.revisions.EtcdReportWatchChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cli.HistoryReadingOptions.ModelNames;
 import dev.faultline.harness.run.Checkers;
@@ -58,7 +58,7 @@ final class ReportCommand extends FaultlineCommand {
       paramLabel = "DIR|FILE",
       description =
           "Run or comparison directories, history files, or - for standard input. Default: results/runs/latest.")
-  List<Path> given = List.of(Path.of("results", "runs", "latest"));
+  List<Path> inputs = List.of(Path.of("results", "runs", "latest"));
 
   @Mixin HistoryReadingOptions reading = new HistoryReadingOptions();
 
@@ -83,12 +83,14 @@ final class ReportCommand extends FaultlineCommand {
   public Integer call() throws IOException {
     Optional<HistoryFormat> format = reading.format();
     Optional<EventOrder> order = reading.order();
-    Map<String, Member> members = reading.members();
+    Map<String, EventMember> fieldMeanings = reading.members();
     Checker checker = checker();
-    for (Path path : given) {
+    for (Path path : inputs) {
       out()
           .println(
-              isHistory(path) ? writeHistory(path, format, order, members, checker) : report(path));
+              isHistory(path)
+                  ? writeHistory(path, format, order, fieldMeanings, checker)
+                  : report(path));
     }
     return 0;
   }
@@ -149,23 +151,23 @@ final class ReportCommand extends FaultlineCommand {
       Path path,
       Optional<HistoryFormat> format,
       Optional<EventOrder> order,
-      Map<String, Member> members,
+      Map<String, EventMember> fieldMeanings,
       Checker checker)
       throws IOException {
     try (HistorySource source = HistorySource.open(path, reading)) {
-      History history = HistoryImport.read(source.file(), format, order, members);
+      History history = HistoryImport.read(source.file(), format, order, fieldMeanings);
       CheckResult result =
-          ReportedWatches.judge(
+          EtcdReportWatchChecker.check(
               check(source, format, history, checker),
               history,
-              CheckCommand.watches(path),
+              CheckCommand.watchFiles(path),
               HistoryCheck.etcdModel(Budget.standard()));
       String name = String.valueOf(source.name().getFileName());
       Path page = page(source.name(), name);
       RunPage.writeHistory(
           page,
           name,
-          ShellCommand.of(List.of("check", ShellCommand.portable(path))),
+          ShellCommand.of(List.of("check", ShellCommand.portablePath(path))),
           history,
           result);
       return page;
@@ -186,7 +188,8 @@ final class ReportCommand extends FaultlineCommand {
     return CombinedVerdict.of(
         HistoryCheck.recognise(source, history),
         budget,
-        (candidate, left) -> CombinedVerdict.checker(candidate).check(history, left));
+        (candidate, remainingBudget) ->
+            CombinedVerdict.checker(candidate).check(history, remainingBudget));
   }
 
   private static Path page(Path source, String name) {

@@ -68,22 +68,22 @@ final class RunCommand extends FaultlineCommand {
   @Override
   public Integer call() throws IOException, EnvironmentException {
     var given = ScenarioOptions.commandLine(spec);
-    GivenOptions all = ScenarioOptions.given(given, options.file);
+    GivenOptions all = ScenarioOptions.load(given, options.file);
     Scenario scenario = Scenario.resolve(all);
     events.check(this, scenario);
-    List<String> again =
-        ScenarioOptions.again(
+    List<String> reproduceCommands =
+        ScenarioOptions.reproduceCommands(
             given, options.file, Map.of(Scenario.SEED, scenario.seed().toString()));
-    try (RunSetup preparation = RunSetup.of(scenario, out, again)) {
-      RunRequest request = preparation.request().keepingData(keepData);
+    try (RunSetup setup = RunSetup.of(scenario, out, reproduceCommands)) {
+      RunRequest request = setup.request().keepingData(keepData);
       List<String> remarks = new ArrayList<>(IgnoredOptions.check(all, request));
       if (request.needsPatchedJvm()) {
         return PatchedJvmCommand.run(spec);
       }
 
-      remarks.addAll(preparation.remarks());
+      remarks.addAll(setup.warnings());
       ReplayCheck.warning(request, options.file).ifPresent(new RunOutput(err())::note);
-      return events.watching(this, request, watched -> run(watched, remarks));
+      return events.executeWithEventLog(this, request, watched -> run(watched, remarks));
     }
   }
 
@@ -91,7 +91,7 @@ final class RunCommand extends FaultlineCommand {
       throws IOException, EnvironmentException {
     RunOutput screen = new RunOutput(err(), options.progress);
     if (!json && screen.mode() != ProgressMode.none) {
-      screen.opening(request.scenario(), remarks);
+      screen.printHeader(request.scenario(), remarks);
     } else {
       remarks.forEach(screen::note);
     }

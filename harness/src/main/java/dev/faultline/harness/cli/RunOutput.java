@@ -18,14 +18,14 @@ import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 /** Prints the settings and progress of a run, and chooses the style of its final screen. */
-record RunOutput(PrintWriter err, ProgressMode asked) {
+record RunOutput(PrintWriter err, ProgressMode requestedMode) {
 
   RunOutput(PrintWriter err) {
     this(err, ProgressMode.auto);
   }
 
   /** Returns whether output goes to a terminal outside CI, where someone is watching it. */
-  private static boolean isWatched() {
+  private static boolean isInteractive() {
     return isTerminal() && System.getenv("CI") == null;
   }
 
@@ -33,15 +33,17 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
     if (isTerminal()) {
       return TerminalWidth.columns();
     }
-    String asked = String.valueOf(System.getenv("COLUMNS"));
-    return asked.matches("[1-9]\\d{0,3}") ? Integer.parseInt(asked) : ScreenText.WIDTH;
+    String columnsVariable = String.valueOf(System.getenv("COLUMNS"));
+    return columnsVariable.matches("[1-9]\\d{0,3}")
+        ? Integer.parseInt(columnsVariable)
+        : ScreenText.WIDTH;
   }
 
   /**
    * Returns the maximum line width: that of the terminal, or unlimited if the output is redirected.
    */
   static int columns() {
-    return isTerminal() ? TerminalWidth.columns() : CheckScreen.ENDLESS;
+    return isTerminal() ? TerminalWidth.columns() : CheckScreen.UNLIMITED_WIDTH;
   }
 
   LiveLines liveLines() {
@@ -49,7 +51,7 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
   }
 
   ScreenStyle style() {
-    return new ScreenStyle(width(), isWatched() && System.getenv("NO_COLOR") == null);
+    return new ScreenStyle(width(), isInteractive() && System.getenv("NO_COLOR") == null);
   }
 
   /** Returns whether the JVM is attached to an interactive terminal other than a dumb one. */
@@ -59,13 +61,13 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
   }
 
   /** Prints the scenario with its seed, so that even a run that gets killed can be reproduced. */
-  void opening(Scenario scenario, List<String> remarks) {
+  void printHeader(Scenario scenario, List<String> remarks) {
     scenario.cluster().options().deviation().ifPresent(this::banner);
     // Never wrap a line between a key and its value.
     String pairs =
         scenario
             .usedLines()
-            .map(pair -> ScreenText.unbroken(pair + " "))
+            .map(pair -> ScreenText.nonBreaking(pair + " "))
             .collect(Collectors.joining(" "));
     ScreenText.wrap("", pairs, columns()).forEach(line -> err.println(line.stripTrailing()));
     remarks.forEach(this::note);
@@ -85,9 +87,9 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
 
   /** Returns the progress mode, with {@code auto} resolved to {@code live} or {@code plain}. */
   ProgressMode mode() {
-    return asked != ProgressMode.auto
-        ? asked
-        : isWatched() ? ProgressMode.live : ProgressMode.plain;
+    return requestedMode != ProgressMode.auto
+        ? requestedMode
+        : isInteractive() ? ProgressMode.live : ProgressMode.plain;
   }
 
   RunListener listener() {
@@ -129,14 +131,14 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
 
     private static final int EVENTS_SHOWN = 6;
     private static final int BAR_WIDTH = 30;
-    private static final int NARROW = 100;
+    private static final int NARROW_TERMINAL_WIDTH = 100;
     private static final int NARROW_BAR_WIDTH = 10;
 
     private final LiveLines lines;
     private final IntSupplier width;
     private final Deque<String> events = new ArrayDeque<>();
     private String phase = "";
-    private String standing = "";
+    private String statusLine = "";
 
     LiveProgress(PrintWriter out, IntSupplier width) {
       this.lines = new LiveLines(out, width);
@@ -144,38 +146,40 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
     }
 
     @Override
-    public void phase(String what) {
-      phase = what;
-      standing = "";
+    public void phase(String description) {
+      phase = description;
+      statusLine = "";
       draw();
     }
 
     @Override
-    public void event(Duration sinceStart, String what) {
+    public void event(Duration sinceStart, String description) {
       if (events.size() == EVENTS_SHOWN) {
         events.removeFirst();
       }
-      events.addLast(PlainProgress.timed(sinceStart, what));
+      events.addLast(PlainProgress.withElapsedTime(sinceStart, description));
       draw();
     }
 
     @Override
-    public void progress(Standing now) {
+    public void progress(Progress status) {
       double share =
-          Math.min(1, now.sinceStart().toMillis() / (double) Math.max(1, now.planned().toMillis()));
-      int bar = width.getAsInt() < NARROW ? NARROW_BAR_WIDTH : BAR_WIDTH;
+          Math.min(
+              1,
+              status.sinceStart().toMillis() / (double) Math.max(1, status.planned().toMillis()));
+      int bar = width.getAsInt() < NARROW_TERMINAL_WIDTH ? NARROW_BAR_WIDTH : BAR_WIDTH;
       int filled = (int) (share * bar);
-      standing =
+      statusLine =
           String.format(
               Locale.ROOT,
               "[%s%s] %d of %d s   %s   %s%s",
               "#".repeat(filled),
               "-".repeat(bar - filled),
-              now.sinceStart().toSeconds(),
-              now.planned().toSeconds(),
-              now.operations().words(),
-              now.leader(),
-              now.activeFaults().isEmpty() ? "" : "   faults: " + now.activeFaults());
+              status.sinceStart().toSeconds(),
+              status.planned().toSeconds(),
+              status.operations().format(),
+              status.leader(),
+              status.activeFaults().isEmpty() ? "" : "   faults: " + status.activeFaults());
       draw();
     }
 
@@ -187,7 +191,7 @@ record RunOutput(PrintWriter err, ProgressMode asked) {
     private void draw() {
       List<String> all = new ArrayList<>(events);
       all.add(phase);
-      all.add(standing);
+      all.add(statusLine);
       lines.draw(all);
     }
   }

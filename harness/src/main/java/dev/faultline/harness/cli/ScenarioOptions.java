@@ -38,7 +38,7 @@ import picocli.CommandLine.ParseResult;
 final class ScenarioOptions {
 
   /** The commands that start runs, each with the scenario keys that it does not accept. */
-  private static final Map<String, List<ScenarioKey<?>>> LEFT_OUT =
+  private static final Map<String, List<ScenarioKey<?>>> EXCLUDED_KEYS =
       ImmutableMap.of(
           "run", List.of(),
           "hunt", List.of(ClusterSettings.LINKS),
@@ -55,7 +55,7 @@ final class ScenarioOptions {
                   LoadSettings.DURATION,
                   FaultSettings.FAULTS,
                   FaultSettings.EVERY,
-                  FaultSettings.FOR,
+                  FaultSettings.FAULT_DURATION,
                   FaultSettings.UNTIL,
                   FaultSettings.PLAN,
                   FaultSettings.FINAL_RESTART,
@@ -84,11 +84,11 @@ final class ScenarioOptions {
   /**
    * Adds an option for each scenario key that {@code command} accepts, if it starts runs.
    *
-   * @param ofPlugins the keys that workloads in plugins define
+   * @param pluginKeys the keys that workloads in plugins define
    */
-  static void addTo(CommandSpec command, List<ScenarioKey<?>> ofPlugins) {
-    List<ScenarioKey<?>> leftOut = LEFT_OUT.get(command.name());
-    if (leftOut == null) {
+  static void addTo(CommandSpec command, List<ScenarioKey<?>> pluginKeys) {
+    List<ScenarioKey<?>> excluded = EXCLUDED_KEYS.get(command.name());
+    if (excluded == null) {
       return;
     }
     Predicate<ScenarioKey<?>> hidden =
@@ -98,11 +98,11 @@ final class ScenarioOptions {
           default -> key -> false;
         };
     SequencedMap<String, List<ScenarioKey<?>>> bySubject = Scenario.keysBySubject();
-    bySubject.put("Options of workloads in plugins", ofPlugins);
+    bySubject.put("Options of workloads in plugins", pluginKeys);
     bySubject.forEach((subject, keys) -> {
       ArgGroupSpec.Builder group = ArgGroupSpec.builder().heading(subject).validate(false);
       for (ScenarioKey<?> key : keys) {
-        if (!leftOut.contains(key)) {
+        if (!excluded.contains(key)) {
           group.addArg(option(command, key).hidden(hidden.test(key)).build());
         }
       }
@@ -114,10 +114,10 @@ final class ScenarioOptions {
 
   private static OptionSpec.Builder option(CommandSpec command, ScenarioKey<?> key) {
     return OptionSpec.builder("--" + key.word())
-        .paramLabel(key.argument())
+        .paramLabel(key.placeholder())
         .type(String.class)
-        .arity(key.isOnOff() ? "0..1" : "1")
-        .fallbackValue(key.isOnOff() ? "true" : "")
+        .arity(key.isFlag() ? "0..1" : "1")
+        .fallbackValue(key.isFlag() ? "true" : "")
         .description(help(command.name(), key).replace("%", "%%"))
         .completionCandidates(OptionValues.of(key))
         .userObject(key);
@@ -144,18 +144,18 @@ final class ScenarioOptions {
 
   /**
    * Returns the options from the scenario {@code file}, if it is not null, overridden by {@code
-   * stronger}.
+   * overrides}.
    */
-  static GivenOptions given(Map<ScenarioKey<?>, String> stronger, @Nullable Path file)
+  static GivenOptions load(Map<ScenarioKey<?>, String> overrides, @Nullable Path file)
       throws IOException {
-    GivenOptions options = GivenOptions.ofOptions(stronger);
+    GivenOptions options = GivenOptions.ofOptions(overrides);
     if (file == null) {
       return options;
     }
     try {
       return GivenOptions.read(file).overlaidWith(options);
     } catch (NoSuchFileException unused) {
-      throw new UserError("--file", TextFile.missing(file));
+      throw new UserError("--file", TextFile.notFoundMessage(file));
     }
   }
 
@@ -169,7 +169,7 @@ final class ScenarioOptions {
           throw new ParameterException(
               command.commandLine(),
               "option '--%s' (%s) should be specified only once"
-                  .formatted(key.word(), key.argument()));
+                  .formatted(key.word(), key.placeholder()));
         }
         given.put(key, option.getValue());
       }
@@ -179,33 +179,35 @@ final class ScenarioOptions {
 
   /**
    * Returns the command that reproduces a run, including the randomly chosen options in {@code
-   * drawn} (at least the seed). Returns an empty list if the command would depend on a file that
-   * may be missing or different later or on another machine. Such a run must be reproduced from its
-   * run directory.
+   * generated} (at least the seed). Returns an empty list if the command would depend on a file
+   * that may be missing or different later or on another machine. Such a run must be reproduced
+   * from its run directory.
    */
-  static List<String> again(
-      Map<ScenarioKey<?>, String> given, @Nullable Path file, Map<ScenarioKey<?>, String> drawn) {
+  static List<String> reproduceCommands(
+      Map<ScenarioKey<?>, String> given,
+      @Nullable Path file,
+      Map<ScenarioKey<?>, String> generated) {
     Map<ScenarioKey<?>, String> options = new LinkedHashMap<>(given);
-    if (options.containsKey(FaultSettings.PLAN) || (file != null && !isOfCheckout(file))) {
+    if (options.containsKey(FaultSettings.PLAN) || (file != null && !isInCheckout(file))) {
       return List.of();
     }
-    options.keySet().removeAll(drawn.keySet());
-    options.putAll(drawn);
-    List<String> words = new ArrayList<>(List.of("run"));
+    options.keySet().removeAll(generated.keySet());
+    options.putAll(generated);
+    List<String> arguments = new ArrayList<>(List.of("run"));
     if (file != null) {
-      words.add("-f");
-      words.add(ShellCommand.portable(file));
+      arguments.add("-f");
+      arguments.add(ShellCommand.portablePath(file));
     }
-    options.forEach((key, text) -> words.addAll(key.arguments(text)));
-    return List.of(ShellCommand.of(words));
+    options.forEach((key, text) -> arguments.addAll(key.arguments(text)));
+    return List.of(ShellCommand.of(arguments));
   }
 
   /**
    * Returns whether {@code file} can be expected in every checkout: it is below the working
    * directory, but not in {@code results}.
    */
-  private static boolean isOfCheckout(Path file) {
-    Path portable = Path.of(ShellCommand.portable(file));
+  private static boolean isInCheckout(Path file) {
+    Path portable = Path.of(ShellCommand.portablePath(file));
     return !portable.isAbsolute() && !portable.startsWith("..") && !portable.startsWith("results");
   }
 
@@ -216,8 +218,8 @@ final class ScenarioOptions {
    *
    * @throws UserError if a plugin cannot be loaded
    */
-  static List<ScenarioKey<?>> ofPlugins(String... arguments) {
-    if (arguments.length == 0 || !LEFT_OUT.containsKey(arguments[0])) {
+  static List<ScenarioKey<?>> pluginKeys(String... arguments) {
+    if (arguments.length == 0 || !EXCLUDED_KEYS.containsKey(arguments[0])) {
       return List.of();
     }
     String plugin = "--" + ClusterSettings.PLUGIN.word();
@@ -233,7 +235,8 @@ final class ScenarioOptions {
               ? GivenOptions.NONE.with(ClusterSettings.PLUGIN, found.matchedOptionValue(plugin, ""))
               : GivenOptions.NONE;
       Path file = found.matchedOptionValue("--file", null);
-      return WorkloadCatalog.keysBeside(file == null ? given : read(file).overlaidWith(given));
+      return WorkloadCatalog.customWorkloadKeys(
+          file == null ? given : read(file).overlaidWith(given));
     } catch (ParameterException unused) {
       return List.of(); // The full parse reports the error.
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     footer = {"Examples:", "  faultline serve", "  faultline serve ci-results --port 0"})
 final class ServeCommand extends FaultlineCommand {
 
-  private static final int HIGHEST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   @Parameters(
       arity = "0..1",
@@ -36,11 +36,11 @@ final class ServeCommand extends FaultlineCommand {
 
   @Override
   public Integer call() throws IOException, EnvironmentException, InterruptedException {
-    if (port < 0 || port > HIGHEST_PORT) {
-      throw mistake("--port must be between 0 and 65535");
+    if (port < 0 || port > MAX_PORT) {
+      throw usageError("--port must be between 0 and 65535");
     }
     if (!Files.isDirectory(directory)) {
-      throw mistake(
+      throw usageError(
           "the directory " + directory + " does not exist; pass a directory that contains results");
     }
     try (RunServer server = new RunServer(directory, port)) {

@@ -35,14 +35,14 @@ final class ShardOptions {
 
   Shard read(FaultlineCommand command) {
     if (shard != null && shardIndex != null) {
-      throw command.mistake("--shard and --shard-index cannot be combined; use one of them");
+      throw command.usageError("--shard and --shard-index cannot be combined; use one of them");
     }
     if (shard != null) {
-      return command.read("--shard", shard, Shard::parse);
+      return command.parseOption("--shard", shard, Shard::parse);
     }
     return shardIndex != null
-        ? command.read("--shard-index", shardIndex, Shard::parseIndex)
-        : Shard.WHOLE;
+        ? command.parseOption("--shard-index", shardIndex, Shard::parseIndex)
+        : Shard.UNSHARDED;
   }
 
   /**

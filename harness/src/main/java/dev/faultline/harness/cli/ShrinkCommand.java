@@ -55,7 +55,7 @@ final class ShrinkCommand extends FaultlineCommand {
       paramLabel = "TIME",
       description =
           "How long to search. Default: 1m in simulation, 5m for a simulated unmodified server, 15m on a real cluster.")
-  @Nullable String time;
+  @Nullable String timeLimit;
 
   @Option(
       names = "--tries",
@@ -87,10 +87,10 @@ final class ShrinkCommand extends FaultlineCommand {
     if (!run.toString().equals(LATEST)) {
       return CampaignDirectory.lastFinding(run).orElse(run);
     }
-    Path latest = RunDirectory.follow(out.resolve(LATEST));
-    Optional<Path> ofCampaign =
+    Path latest = RunDirectory.resolvePointer(out.resolve(LATEST));
+    Optional<Path> campaignRun =
         CampaignDirectory.lastFinding(out.resolveSibling("campaigns").resolve(LATEST));
-    return ofCampaign
+    return campaignRun
         .filter(found ->
             !Files.isDirectory(latest)
                 || String.valueOf(found.getFileName())
@@ -102,30 +102,32 @@ final class ShrinkCommand extends FaultlineCommand {
   @Override
   public Integer call() throws IOException, EnvironmentException {
     if (tries < 1) {
-      throw mistake("--tries must be at least 1");
+      throw usageError("--tries must be at least 1");
     }
     StoredFinding finding = StoredFinding.read(failingRun(run, out));
     boolean simulated = finding.isSimulated();
     if (simulated && PatchedJvmCommand.isNeededFor(finding.scenario())) {
       return PatchedJvmCommand.run(spec);
     }
-    String usual =
+    String defaultLimit =
         !simulated ? "15m" : RunSetup.isSimulatedInProcess(finding.scenario()) ? "1m" : "5m";
-    Duration most = read("--time-limit", time == null ? usual : time, HumanDuration::parse);
+    Duration maxDuration =
+        parseOption(
+            "--time-limit", timeLimit == null ? defaultLimit : timeLimit, HumanDuration::parse);
     RunOutput output = new RunOutput(err());
     finding.changedPrograms().ifPresent(output::note);
     output.line("minimizing: " + finding.report().summary().reason());
-    output.line("  " + finding.size());
+    output.line("  " + finding.describeSize());
     if (!simulated) {
       output.line(
           "  each attempt is a real run of up to %s, and each reduction gets %s%s; time limit %s"
               .formatted(
-                  NumberText.duration(finding.report().about().took().toNanos()),
+                  NumberText.duration(finding.report().metadata().elapsed().toNanos()),
                   tries,
                   tries == 1 ? " attempt" : " attempts",
-                  NumberText.duration(most.toNanos())));
+                  NumberText.duration(maxDuration.toNanos())));
     }
-    TimeLimit limit = new TimeLimit(most);
+    TimeLimit limit = new TimeLimit(maxDuration);
     FindingShrinker shrinker =
         new FindingShrinker(finding, out, tries, limit, smaller -> output.line("  " + smaller));
     try (GracefulExit unused = new GracefulExit(limit::stop)) {
@@ -135,19 +137,19 @@ final class ShrinkCommand extends FaultlineCommand {
             "the violation did not recur in %s; %s"
                 .formatted(
                     NumberText.count(shrinker.runs(), "attempt"),
-                    limit.isOver()
+                    limit.isExpired()
                         ? "the search was cut short, so raise --time-limit"
                         : simulated
                             ? "a simulated run reproduces only with the same versions of Faultline and the system"
                             : "raise --tries and --time-limit");
-        String verdict = ExitCode.UNKNOWN.word();
+        String verdict = ExitCode.UNKNOWN.label();
         print(
             json
-                ? JsonFiles.text(new NotReproduced(1, verdict, reason))
+                ? JsonFiles.toJson(new NotReproduced(1, verdict, reason))
                 : new ResultScreen(output.style(), verdict, reason)
                     .endWith(
                         "original",
-                        ShellCommand.portable(finding.report().directory().reportHtml())));
+                        ShellCommand.portablePath(finding.report().directory().reportHtml())));
         return ExitCode.UNKNOWN.status();
       }
       if (json) {

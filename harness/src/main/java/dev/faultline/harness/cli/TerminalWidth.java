@@ -9,10 +9,10 @@ import dev.faultline.harness.ledger.ProcessTable;
 final class TerminalWidth {
 
   /** The width to assume if the terminal does not report one. */
-  static final int STANDARD = 80;
+  static final int DEFAULT_COLUMNS = 80;
 
   private static final long TIOCGWINSZ = ProcessTable.IS_MAC_OS ? 0x40087468L : 0x5413L;
-  private static final int STANDARD_ERROR = 2;
+  private static final int STDERR_FILENO = 2;
 
   private interface LibC extends Library {
     LibC INSTANCE = Native.load("c", LibC.class);
@@ -25,12 +25,12 @@ final class TerminalWidth {
   static int columns() {
     short[] size = new short[4]; // struct winsize: rows, columns, and size in pixels.
     try {
-      for (int stream = STANDARD_ERROR; stream >= 0 && size[1] == 0; stream--) {
+      for (int stream = STDERR_FILENO; stream >= 0 && size[1] == 0; stream--) {
         LibC.INSTANCE.ioctl(stream, new NativeLong(TIOCGWINSZ), size);
       }
     } catch (LinkageError unused) {
       // No libc or ioctl on this platform; use the default.
     }
-    return size[1] > 0 ? size[1] : STANDARD;
+    return size[1] > 0 ? size[1] : DEFAULT_COLUMNS;
   }
 }

@@ -103,31 +103,31 @@ final class TransactionCheckOptions {
 
   /** Returns the checker for {@code file}, whose format or store may imply the default model. */
   Checker checker(Path file, Optional<HistoryFormat> format) throws IOException {
-    if (namesGuarantee()) {
+    if (specifiesGuarantee()) {
       return checker();
     }
     if (HistoryImport.format(file, format) == HistoryFormat.PLUME) {
       return checker(EnumSet.of(ConsistencyModel.STRONG_SESSION_SERIALIZABLE));
     }
-    return checker(fromLog(DeclaredGuarantee.of(file)::consistencyModels));
+    return checker(readDeclared(DeclaredGuarantee.of(file)::consistencyModels));
   }
 
   /** Returns whether {@code --svg} is the only option, so that the checker is still detected. */
-  boolean onlyDraws() {
+  boolean hasOnlySvgOption() {
     return svg != null
         && workload == null
         && initialState == null
-        && !namesGuarantee()
+        && !specifiesGuarantee()
         && !(linearizableKeys || sequentialKeys || wfrKeys || fastPass);
   }
 
   /** Returns whether the user specified which models or anomalies to check. */
-  boolean namesGuarantee() {
+  boolean specifiesGuarantee() {
     return !models.isEmpty() || !anomalies.isEmpty();
   }
 
   /** Evaluates {@code declared}, and reports an unknown model in a store's log as a user error. */
-  static <T> T fromLog(Supplier<T> declared) {
+  static <T> T readDeclared(Supplier<T> declared) {
     try {
       return declared.get();
     } catch (IllegalArgumentException e) {
@@ -140,7 +140,7 @@ final class TransactionCheckOptions {
       return new AutomaticTransactionChecker(detected -> checker(detected, defaults));
     }
     return checker(
-        HistoryReadingOptions.one(
+        HistoryReadingOptions.parseChoice(
             "--workload", workload, Workload::named, names(Workload.values(), Workload::word)),
         defaults);
   }
@@ -148,35 +148,35 @@ final class TransactionCheckOptions {
   /** Returns the checker for {@code chosen}. {@code defaults} apply if no guarantee is named. */
   private TransactionChecker checker(Workload chosen, Set<ConsistencyModel> defaults) {
     if (chosen != Workload.WR) {
-      refuseForLists("--sequential-keys", sequentialKeys);
-      refuseForLists("--wfr-keys", wfrKeys);
+      rejectForListAppend("--sequential-keys", sequentialKeys);
+      rejectForListAppend("--wfr-keys", wfrKeys);
     }
     Set<Anomaly> forbidden = EnumSet.noneOf(Anomaly.class);
     for (String name : anomalies) {
       forbidden.add(
-          HistoryReadingOptions.one(
+          HistoryReadingOptions.parseChoice(
               "--anomalies", name, Anomaly::named, names(Anomaly.values(), Anomaly::word)));
     }
-    Set<ConsistencyModel> promised = EnumSet.noneOf(ConsistencyModel.class);
-    if (!namesGuarantee()) {
-      promised.addAll(defaults);
+    Set<ConsistencyModel> guaranteed = EnumSet.noneOf(ConsistencyModel.class);
+    if (!specifiesGuarantee()) {
+      guaranteed.addAll(defaults);
     }
     for (String name : models) {
-      promised.add(
-          HistoryReadingOptions.one(
+      guaranteed.add(
+          HistoryReadingOptions.parseChoice(
               "--consistency-model",
               name,
               ConsistencyModel::named,
               names(ConsistencyModel.values(), ConsistencyModel::word)));
     }
-    if (promised.isEmpty() && forbidden.isEmpty()) {
-      promised.add(ConsistencyModel.STRICT_SERIALIZABLE);
+    if (guaranteed.isEmpty() && forbidden.isEmpty()) {
+      guaranteed.add(ConsistencyModel.STRICT_SERIALIZABLE);
     }
     TransactionChecker checker =
         new TransactionChecker(
             chosen,
             new TransactionOptions(
-                promised,
+                guaranteed,
                 forbidden,
                 linearizableKeys,
                 sequentialKeys,
@@ -212,14 +212,14 @@ final class TransactionCheckOptions {
     }
   }
 
-  private static void refuseForLists(String option, boolean given) {
+  private static void rejectForListAppend(String option, boolean given) {
     if (given) {
       throw new UserError(
           option, "requires --workload wr; list appends already reveal the version order");
     }
   }
 
-  private static <T> List<String> names(T[] all, Function<T, String> word) {
-    return Arrays.stream(all).map(word).toList();
+  private static <T> List<String> names(T[] all, Function<T, String> label) {
+    return Arrays.stream(all).map(label).toList();
   }
 }

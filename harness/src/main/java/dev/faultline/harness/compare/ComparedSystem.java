@@ -30,9 +30,9 @@ public record ComparedSystem(
     Optional<String> program,
     Optional<String> arguments) {
 
-  private static final String BUNDLED = ClusterSettings.SYSTEM.defaultText();
+  private static final String BUNDLED_SYSTEM = ClusterSettings.SYSTEM.defaultText();
 
-  private static final Pattern WRITTEN =
+  private static final Pattern SYNTAX =
       Pattern.compile(
           "(?:(?<name>[A-Za-z0-9][A-Za-z0-9._+-]*)=)?"
               + "(?<system>.+?\\.(?i:ya?ml)|[^:@=\\s]+(?::\\d[^@\\s]*)?)"
@@ -46,7 +46,7 @@ public record ComparedSystem(
    * @throws UserError if it is malformed
    */
   public static ComparedSystem parse(String text) {
-    Matcher parts = WRITTEN.matcher(text.strip());
+    Matcher parts = SYNTAX.matcher(text.strip());
     if (!parts.matches()) {
       throw new UserError(
           "--systems",
@@ -64,15 +64,15 @@ public record ComparedSystem(
   }
 
   String displayName(String systemName) {
-    String version = SystemFile.isNamedBy(system) ? "" : system.replaceFirst("[^:]*", "");
+    String version = SystemFile.isFilePath(system) ? "" : system.replaceFirst("[^:]*", "");
     return chosenName.orElseGet(
         () -> systemName + version + deviation.map(bug -> ":" + bug).orElse(""));
   }
 
-  GivenOptions in(GivenOptions options) {
+  GivenOptions applyTo(GivenOptions options) {
     Map<ScenarioKey<?>, String> overrides = new HashMap<>();
     overrides.put(ClusterSettings.SYSTEM, system);
-    if (system.equals(BUNDLED)) {
+    if (system.equals(BUNDLED_SYSTEM)) {
       overrides.put(
           ClusterSettings.PROGRAM, ""); // A common --program is meant for the other systems.
     }

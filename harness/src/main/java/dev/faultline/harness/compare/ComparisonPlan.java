@@ -38,17 +38,17 @@ import java.util.SequencedMap;
  * A validated comparison that has not started yet. Every system runs the same scenario, with the
  * same seeds and faults.
  *
- * @param drawer varies the scenario between rounds as a hunt does; present if unmodified servers
+ * @param generator varies the scenario between rounds as a hunt does; present if unmodified servers
  *     are simulated, where only correctness can be compared
  */
 public record ComparisonPlan(
     SequencedMap<String, ComparedSystem> systems,
     GivenOptions options,
     Seed seed,
-    Optional<ScenarioGenerator> drawer) {
+    Optional<ScenarioGenerator> generator) {
 
-  private static final String WARM_UP = "10s";
-  private static final ScenarioKey<?> SLEEPERS = Scenario.key("sleepers").orElseThrow();
+  private static final String WARM_UP_DURATION = "10s";
+  private static final ScenarioKey<?> STALLED_HOLDERS = Scenario.key("sleepers").orElseThrow();
 
   /**
    * Plans a comparison and validates it before anything is started.
@@ -60,11 +60,11 @@ public record ComparisonPlan(
    *     cannot be given the same faults
    */
   public static ComparisonPlan of(List<ComparedSystem> systems, GivenOptions options) {
-    GivenOptions shared = shared(systems, options);
+    GivenOptions shared = sharedOptions(systems, options);
     List<Scenario> scenarios =
-        systems.stream().map(system -> Scenario.resolve(system.in(shared))).toList();
+        systems.stream().map(system -> Scenario.resolve(system.applyTo(shared))).toList();
     LinkBackend links =
-        RunSetup.commonLinks(scenarios)
+        RunSetup.commonLinkBackend(scenarios)
             .orElseThrow(() ->
                 new UserError(
                     "systems",
@@ -72,16 +72,16 @@ public record ComparisonPlan(
                         + " support no common --links mode, so they cannot be given the same faults"));
     Seed seed = scenarios.getFirst().seed();
     GivenOptions all =
-        shared.with(ClusterSettings.LINKS, links.word()).with(Scenario.SEED, seed.toString());
+        shared.with(ClusterSettings.LINKS, links.label()).with(Scenario.SEED, seed.toString());
     return new ComparisonPlan(
-        named(systems, all, links), all, seed, drawer(systems, options, scenarios));
+        byName(systems, all, links), all, seed, generator(systems, options, scenarios));
   }
 
   /**
    * Returns a scenario generator that suits all systems; empty if none of them is a simulated
    * unmodified server.
    */
-  private static Optional<ScenarioGenerator> drawer(
+  private static Optional<ScenarioGenerator> generator(
       List<ComparedSystem> systems, GivenOptions options, List<Scenario> scenarios) {
     int first = 0;
     while (first < systems.size() && !simulatesPrograms(scenarios.get(first))) {
@@ -90,21 +90,21 @@ public record ComparisonPlan(
     if (first == systems.size()) {
       return Optional.empty();
     }
-    ScenarioGenerator drawer = drawer(systems.get(first), options, scenarios.get(first));
+    ScenarioGenerator generator = generator(systems.get(first), options, scenarios.get(first));
     for (int i = 0; i < systems.size(); i++) {
       if (i != first) {
-        drawer = drawer.inCommonWith(drawer(systems.get(i), options, scenarios.get(i)));
+        generator = generator.inCommonWith(generator(systems.get(i), options, scenarios.get(i)));
       }
     }
-    return Optional.of(drawer);
+    return Optional.of(generator);
   }
 
   /** Returns whether any system requires a patched JVM, and this JVM is not one. */
   public boolean needsPatchedJvm() {
-    return areHunted()
+    return variesScenarios()
         && systems.values().stream()
-            .map(system -> Scenario.resolve(system.in(options)))
-            .anyMatch(scenario -> RunSetup.askSimulator(scenario, Simulator::needsPatchedJvm));
+            .map(system -> Scenario.resolve(system.applyTo(options)))
+            .anyMatch(scenario -> RunSetup.querySimulator(scenario, Simulator::needsPatchedJvm));
   }
 
   private static boolean simulatesPrograms(Scenario scenario) {
@@ -116,9 +116,10 @@ public record ComparisonPlan(
    * Returns the scenario generator for one system. It also varies node counts and faults that only
    * the system file specifies, but not the workload.
    */
-  private static ScenarioGenerator drawer(
+  private static ScenarioGenerator generator(
       ComparedSystem system, GivenOptions options, Scenario scenario) {
-    return ScenarioGenerator.of(system.in(options).with(Workloads.WORKLOAD, scenario.workload()));
+    return ScenarioGenerator.of(
+        system.applyTo(options).with(Workloads.WORKLOAD, scenario.workload()));
   }
 
   /**
@@ -131,22 +132,22 @@ public record ComparisonPlan(
       if (given.text(key).isPresent()
           && given.filePosition(key).isEmpty()
           && systems.values().stream()
-              .noneMatch(system -> system.in(given).text(key).equals(given.text(key)))) {
+              .noneMatch(system -> system.applyTo(given).text(key).equals(given.text(key)))) {
         throw new UserError(
             "--" + key.word(), "would have no effect: every entry of --systems has its own");
       }
     }
     IgnoredOptions ignored = new IgnoredOptions();
     for (ComparedSystem system : systems.values()) {
-      try (RunSetup setup = RunSetup.of(Scenario.resolve(system.in(options)))) {
+      try (RunSetup setup = RunSetup.of(Scenario.resolve(system.applyTo(options)))) {
         ignored.add(given, setup.request());
       }
     }
     return ignored.check();
   }
 
-  public boolean areHunted() {
-    return drawer.isPresent();
+  public boolean variesScenarios() {
+    return generator.isPresent();
   }
 
   /**
@@ -154,46 +155,48 @@ public record ComparisonPlan(
    * system. Earlier systems take precedence. Stalled lock holders are disabled unless requested,
    * because no system is to blame for the violations that they cause.
    */
-  private static GivenOptions shared(List<ComparedSystem> systems, GivenOptions options) {
+  private static GivenOptions sharedOptions(List<ComparedSystem> systems, GivenOptions options) {
     GivenOptions shared = options;
     for (ComparedSystem system : systems) {
       shared = shared.withDefaultsOf(SystemChoice.of(system.system(), shared));
     }
-    boolean mayBeAsleep =
-        WorkloadCatalog.optionsOf(Scenario.resolve(systems.getFirst().in(shared)))
-            .contains(SLEEPERS.word());
-    return mayBeAsleep && shared.text(SLEEPERS).isEmpty() ? shared.with(SLEEPERS, "0") : shared;
+    boolean supportsStalledHolders =
+        WorkloadCatalog.optionsOf(Scenario.resolve(systems.getFirst().applyTo(shared)))
+            .contains(STALLED_HOLDERS.word());
+    return supportsStalledHolders && shared.text(STALLED_HOLDERS).isEmpty()
+        ? shared.with(STALLED_HOLDERS, "0")
+        : shared;
   }
 
   /** Returns the systems by display name, after verifying that all support the same faults. */
-  private static SequencedMap<String, ComparedSystem> named(
+  private static SequencedMap<String, ComparedSystem> byName(
       List<ComparedSystem> systems, GivenOptions options, LinkBackend links) {
-    SequencedMap<String, ComparedSystem> named = new LinkedHashMap<>();
+    SequencedMap<String, ComparedSystem> byName = new LinkedHashMap<>();
     Map<FaultKind, List<Variant>> common = Map.of();
     for (ComparedSystem compared : systems) {
-      Scenario scenario = Scenario.resolve(compared.in(options));
-      try (RunSetup preparation = RunSetup.of(scenario)) {
-        SystemUnderTest system = preparation.request().system();
+      Scenario scenario = Scenario.resolve(compared.applyTo(options));
+      try (RunSetup setup = RunSetup.of(scenario)) {
+        SystemUnderTest system = setup.request().system();
         String name = compared.displayName(system.name());
-        if (named.put(name, compared) != null) {
+        if (byName.put(name, compared) != null) {
           throw new UserError(
               "--systems",
               "two systems are named '%s'; give them different names, such as old=%s,new=%s"
                   .formatted(name, compared.system(), compared.system()));
         }
         checkProgram(name, scenario.cluster());
-        Map<FaultKind, List<Variant>> faults = faults(scenario, links, preparation.request());
-        if (named.size() == 1) {
+        Map<FaultKind, List<Variant>> faults = faults(scenario, links, setup.request());
+        if (byName.size() == 1) {
           common = faults;
         } else if (!common.equals(faults)) {
           throw new UserError(
               "systems",
               "%s and %s do not support the same faults, so their fault plans would differ"
-                  .formatted(named.firstEntry().getKey(), name));
+                  .formatted(byName.firstEntry().getKey(), name));
         }
       }
     }
-    return named;
+    return byName;
   }
 
   /** Returns the variants that a system supports for each requested fault kind. */
@@ -204,7 +207,7 @@ public record ComparisonPlan(
     scenario
         .faults()
         .kinds()
-        .forEach(asked -> faults.put(asked.kind(), supported.variants(asked.kind())));
+        .forEach(requested -> faults.put(requested.kind(), supported.variants(requested.kind())));
     return faults;
   }
 
@@ -248,11 +251,11 @@ public record ComparisonPlan(
    * Prepares a short warm-up run that is excluded from the comparison. Clients and proxies are
    * slowest in a JVM's first run, which would otherwise always penalize the first system.
    */
-  RunSetup warmUp(Path runs) {
+  RunSetup prepareWarmUp(Path runs) {
     Map<ScenarioKey<?>, String> overrides = new HashMap<>();
     overrides.put(Scenario.SEED, seed.fork("warm-up").toString());
     overrides.put(Scenario.NAME, "warm-up");
-    overrides.put(LoadSettings.DURATION, WARM_UP);
+    overrides.put(LoadSettings.DURATION, WARM_UP_DURATION);
     overrides.put(FaultSettings.FAULTS, "none");
     overrides.put(FaultSettings.PLAN, "");
     return prepare(systems.firstEntry().getKey(), overrides, runs);
@@ -262,12 +265,12 @@ public record ComparisonPlan(
     return seed.fork("round " + round);
   }
 
-  RunSetup run(Seed ofRound, String system, Path runs) {
+  RunSetup prepareRun(Seed roundSeed, String system, Path runs) {
     Map<ScenarioKey<?>, String> overrides = new HashMap<>();
-    if (drawer.isPresent()) {
-      overrides.putAll(drawer.get().draw(ofRound));
+    if (generator.isPresent()) {
+      overrides.putAll(generator.get().generate(roundSeed));
     }
-    overrides.put(Scenario.SEED, ofRound.toString());
+    overrides.put(Scenario.SEED, roundSeed.toString());
     overrides.put(Scenario.NAME, system.replaceAll("[^A-Za-z0-9._+-]", "-"));
     return prepare(system, overrides, runs);
   }
@@ -276,7 +279,7 @@ public record ComparisonPlan(
     Scenario scenario =
         Scenario.resolve(
             Objects.requireNonNull(systems.get(system), system)
-                .in(options)
+                .applyTo(options)
                 .overlaidWith(GivenOptions.ofOptions(overrides)));
     return RunSetup.of(scenario, runs, List.of());
   }

@@ -41,22 +41,22 @@ public final class ComparisonRunner {
 
   private final ComparisonPlan plan;
   private final int rounds;
-  private final boolean untilSettled;
+  private final boolean untilConclusive;
   private final SlowdownLimits limits;
   private final Listener listener;
 
-  private final List<ComparedRun> compared = new ArrayList<>();
+  private final List<ComparedRun> finishedRuns = new ArrayList<>();
   private Optional<SystemComparison> soFar = Optional.empty();
   private final List<ExitCode> codes = new ArrayList<>();
   private final RunSeries series = new RunSeries();
-  private @Nullable EnvironmentException notReady;
+  private @Nullable EnvironmentException environmentError;
 
   /** Why each replaced round was inconclusive. */
-  private final List<String> replaced = new ArrayList<>();
+  private final List<String> replacementReasons = new ArrayList<>();
 
   public interface Listener {
 
-    default RunListener warmUpBegins() {
+    default RunListener warmUpStarted() {
       return RunListener.SILENT;
     }
 
@@ -65,7 +65,7 @@ public final class ComparisonRunner {
      *
      * @param system the system's name in the comparison
      */
-    RunListener runBegins(int round, int rounds, String system, Scenario scenario);
+    RunListener runStarted(int round, int rounds, String system, Scenario scenario);
 
     /**
      * Called when a run has finished.
@@ -79,19 +79,19 @@ public final class ComparisonRunner {
   /**
    * Creates a runner.
    *
-   * @param untilSettled whether to add rounds, up to {@value #MAX_ROUNDS}, while it is undecided
+   * @param untilConclusive whether to add rounds, up to {@value #MAX_ROUNDS}, while it is undecided
    *     whether a limit was exceeded. The test is repeated only after the number of rounds has
    *     doubled, because testing after every round would inflate the false positive rate
    */
   public ComparisonRunner(
       ComparisonPlan plan,
       int rounds,
-      boolean untilSettled,
+      boolean untilConclusive,
       SlowdownLimits limits,
       Listener listener) {
     this.plan = plan;
     this.rounds = rounds;
-    this.untilSettled = untilSettled;
+    this.untilConclusive = untilConclusive;
     this.limits = limits;
     this.listener = listener;
   }
@@ -104,18 +104,19 @@ public final class ComparisonRunner {
    */
   public Optional<SystemComparison> execute(Path runs) throws EnvironmentException, IOException {
 
-    if (rounds > 1 && !plan.areHunted()) {
+    if (rounds > 1 && !plan.variesScenarios()) {
       warmUp(runs);
     }
     int planned = rounds;
     for (int round = 1; round <= planned && canContinue(); round++) {
       executeRound(round, planned, runs);
-      if (round == planned && untilSettled) {
-        planned = Math.min(MAX_ROUNDS, Math.max(planned, roundsToSettle(planned)));
+      if (round == planned && untilConclusive) {
+        planned = Math.min(MAX_ROUNDS, Math.max(planned, roundsNeeded(planned)));
       }
     }
-    if (notReady != null && compared.stream().noneMatch(ComparedRun.Judged.class::isInstance)) {
-      throw notReady;
+    if (environmentError != null
+        && finishedRuns.stream().noneMatch(ComparedRun.Checked.class::isInstance)) {
+      throw environmentError;
     }
     soFar.ifPresent(comparison -> codes.add(comparison.verdict()));
     return soFar;
@@ -123,7 +124,7 @@ public final class ComparisonRunner {
 
   /** After a simulation has hung, this JVM cannot execute any more runs. */
   private boolean canContinue() {
-    return !series.isInterrupted() && !(notReady instanceof Simulator.HangException);
+    return !series.isInterrupted() && !(environmentError instanceof Simulator.HangException);
   }
 
   /**
@@ -131,7 +132,7 @@ public final class ComparisonRunner {
    * seed.
    */
   private void executeRound(int round, int planned, Path runs) throws IOException {
-    int first = compared.size();
+    int first = finishedRuns.size();
     Seed seed = plan.seedOf(round);
     for (int attempt = 0; ; attempt++) {
       for (String system : plan.order(round)) {
@@ -141,23 +142,23 @@ public final class ComparisonRunner {
         try {
           executeRun(round, planned, system, seed, runs);
         } catch (EnvironmentException e) {
-          notReady = e;
+          environmentError = e;
         }
       }
-      List<ComparedRun> ofRound = compared.subList(first, compared.size());
+      List<ComparedRun> roundRuns = finishedRuns.subList(first, finishedRuns.size());
       Optional<Seed> next =
-          RunSeries.replacement(
-              seed, SystemComparison.of(ofRound, SlowdownLimits.NONE).verdict(), attempt);
+          RunSeries.replacementSeed(
+              seed, SystemComparison.of(roundRuns, SlowdownLimits.NONE).verdict(), attempt);
       if (next.isEmpty() || !canContinue()) {
         return;
       }
-      for (ComparedRun run : ofRound) {
-        if (run instanceof ComparedRun.Judged checked && checked.summary().reason() != null) {
-          replaced.add(run.system() + ": " + checked.summary().reason());
+      for (ComparedRun run : roundRuns) {
+        if (run instanceof ComparedRun.Checked checked && checked.summary().reason() != null) {
+          replacementReasons.add(run.system() + ": " + checked.summary().reason());
           break;
         }
       }
-      ofRound.clear();
+      roundRuns.clear();
       seed = next.get();
     }
   }
@@ -179,10 +180,10 @@ public final class ComparisonRunner {
   }
 
   private void warmUp(Path runs) throws IOException {
-    try (RunSetup preparation = plan.warmUp(runs)) {
+    try (RunSetup setup = plan.prepareWarmUp(runs)) {
       RunReport report =
           series.execute(
-              new Run(preparation.request(), listener.warmUpBegins(), new MetricsCollector()));
+              new Run(setup.request(), listener.warmUpStarted(), new MetricsCollector()));
       if (report.exitCode() == ExitCode.INVALID) {
         codes.add(ExitCode.INVALID); // A violation counts even during the warm-up.
       }
@@ -194,27 +195,25 @@ public final class ComparisonRunner {
   /**
    * Returns the number of rounds needed for a decision; {@code planned} if those are sufficient.
    */
-  private int roundsToSettle(int planned) {
-    OptionalInt needed = soFar.map(SystemComparison::roundsToSettle).orElseGet(OptionalInt::empty);
+  private int roundsNeeded(int planned) {
+    OptionalInt needed = soFar.map(SystemComparison::roundsToDecide).orElseGet(OptionalInt::empty);
     return needed.isEmpty() ? planned : Math.max(2 * planned, needed.getAsInt());
   }
 
   private void executeRun(int round, int planned, String system, Seed seed, Path runs)
       throws EnvironmentException, IOException {
-    try (RunSetup preparation = plan.run(seed, system, runs)) {
-      Scenario scenario = preparation.request().scenario();
+    try (RunSetup setup = plan.prepareRun(seed, system, runs)) {
+      Scenario scenario = setup.request().scenario();
       MetricsCollector metrics = new MetricsCollector();
       try {
         Run run =
             new Run(
-                preparation.request(),
-                listener.runBegins(round, planned, system, scenario),
-                metrics);
+                setup.request(), listener.runStarted(round, planned, system, scenario), metrics);
         RunReport report = series.execute(run);
         Duration interval =
             RunStatistics.expectedInterval(scenario.load().concurrency(), scenario.load().rate());
-        take(
-            new ComparedRun.Judged(
+        recordRun(
+            new ComparedRun.Checked(
                 system,
                 round,
                 report.directory().path(),
@@ -222,21 +221,21 @@ public final class ComparisonRunner {
                 report.results(),
                 RunStatistics.of(report.history(), interval),
                 metrics.summarize(),
-                settings(preparation, report.about().systemVersion()),
-                run.figures(report.history())));
+                settings(setup, report.metadata().systemVersion()),
+                run.performanceMetrics(report.history())));
       } catch (EnvironmentException e) {
         String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("?");
-        take(
-            new ComparedRun.NotStarted(
-                system, round, reason, settings(preparation, Optional.empty())));
+        recordRun(
+            new ComparedRun.NotStarted(system, round, reason, settings(setup, Optional.empty())));
         throw e;
       }
     }
   }
 
-  private void take(ComparedRun run) throws IOException {
-    compared.add(run);
-    SystemComparison comparison = SystemComparison.of(compared, limits).afterReplacing(replaced);
+  private void recordRun(ComparedRun run) throws IOException {
+    finishedRuns.add(run);
+    SystemComparison comparison =
+        SystemComparison.of(finishedRuns, limits).withReplacedRounds(replacementReasons);
     soFar = Optional.of(comparison);
     listener.runEnded(run, comparison);
   }
@@ -254,14 +253,14 @@ public final class ComparisonRunner {
    *
    * @param version the version that the system reported, if any
    */
-  private static Map<String, String> settings(RunSetup preparation, Optional<String> version) {
-    Scenario scenario = preparation.request().scenario();
+  private static Map<String, String> settings(RunSetup setup, Optional<String> version) {
+    Scenario scenario = setup.request().scenario();
     ClusterSettings cluster = scenario.cluster();
     SystemOptions options = cluster.options();
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put(ComparisonReport.WORKLOAD, scenario.workload());
     settings.put(ComparisonReport.FAULTS, faults(scenario));
-    settings.put("version", version.orElse(SystemComparison.NOT_TOLD));
+    settings.put("version", version.orElse(SystemComparison.UNREPORTED));
     settings.put("known bug", options.deviation().orElse("none"));
     settings.put(
         "program",
@@ -270,14 +269,14 @@ public final class ComparisonRunner {
     settings.put(
         "arguments",
         options.arguments().isEmpty() ? "none" : String.join(" ", options.arguments()));
-    settings.put("cluster", cluster.kind().word());
-    settings.put("links", preparation.request().links().word());
+    settings.put("cluster", cluster.kind().label());
+    settings.put("links", setup.request().links().label());
     settings.put("connections", cluster.tls() ? "TLS" : "plain");
     settings.put("nodes", Integer.toString(cluster.nodes()));
     settings.put("heartbeat", options.heartbeat().toMillis() + " ms");
     settings.put("election timeout", options.electionTimeout().toMillis() + " ms");
     settings.put("client timeout", scenario.load().timeout().toMillis() + " ms");
-    settings.putAll(preparation.request().system().facts());
+    settings.putAll(setup.request().system().facts());
     return settings;
   }
 }

@@ -44,13 +44,13 @@ public final class Confirmation {
    *
    * @param out the directory in which a failing run of the new build is stored; may be empty only
    *     if the runs are simulated
-   * @param end abandons the run in progress, and ends the confirmation, when it completes
+   * @param stopSignal abandons the run in progress, and ends the confirmation, when it completes
    */
   public Confirmation(
-      FindingKind finding, NearbyRuns nearby, Optional<Path> out, CompletableFuture<?> end) {
+      FindingKind finding, NearbyRuns nearby, Optional<Path> out, CompletableFuture<?> stopSignal) {
     this.finding = finding;
     this.nearby = nearby;
-    this.runner = new ExperimentRunner(out, end);
+    this.runner = new ExperimentRunner(out, stopSignal);
     this.evidence = new Evidence(finding, nearby.plan());
   }
 
@@ -62,25 +62,25 @@ public final class Confirmation {
   /**
    * Runs both builds until the evidence suffices or a limit is reached.
    *
-   * @param before the options of the old build; empty if it is not available
-   * @param after the options of the new build
+   * @param oldOptions the options of the old build; empty if it is not available
+   * @param newOptions the options of the new build
    * @param maxRuns the maximum number of runs of each build
    * @param progress receives the rates after each run
    */
   public FailureRates compare(
-      Optional<GivenOptions> before,
-      GivenOptions after,
+      Optional<GivenOptions> oldOptions,
+      GivenOptions newOptions,
       int maxRuns,
       Consumer<FailureRates> progress)
       throws IOException, EnvironmentException {
-    Turns turns =
-        new Turns(
-            before.map(options -> new Build(options, false)),
-            new Build(after, true),
+    AlternatingBuilds experiment =
+        new AlternatingBuilds(
+            oldOptions.map(options -> new Build(options, false)),
+            new Build(newOptions, true),
             maxRuns,
             progress);
-    runner.run(turns);
-    return turns.rates;
+    runner.run(experiment);
+    return experiment.rates;
   }
 
   /**
@@ -96,7 +96,8 @@ public final class Confirmation {
    */
   public Optional<RunReport> storeFailure(FailureRates rates)
       throws IOException, EnvironmentException {
-    FindingKind kind = rates.after().failed() > 0 ? finding : rates.newViolation().orElse(finding);
+    FindingKind kind =
+        rates.newBuild().failed() > 0 ? finding : rates.newViolation().orElse(finding);
     Optional<RunReport> failure = Optional.empty();
     for (RunOutcome example : examples) {
       if (failure.isEmpty() && kind.isIn(example.results())) {
@@ -111,7 +112,7 @@ public final class Confirmation {
   private final class Build implements Variation {
     private final GivenOptions options;
     private final boolean isNew;
-    private int started;
+    private int startedRuns;
 
     Build(GivenOptions options, boolean isNew) {
       this.options = options;
@@ -120,52 +121,54 @@ public final class Confirmation {
 
     @Override
     public Candidate nextRun() {
-      int number = started++;
+      int number = startedRuns++;
       Candidate candidate = nearby.candidate(options, number);
       return isNew
-          ? evidence.aim(candidate, nearby.scenario().seed().fork("sites " + number).random())
+          ? evidence.retargetFailpoints(
+              candidate, nearby.scenario().seed().fork("sites " + number).random())
           : candidate;
     }
   }
 
   /** Alternates between the new build and its control, the old build. */
-  private final class Turns implements Experiment<Build> {
-    private final Optional<Build> old;
-    private final Build changed;
+  private final class AlternatingBuilds implements Experiment<Build> {
+    private final Optional<Build> oldBuild;
+    private final Build newBuild;
     private final int maxRuns;
     private final Consumer<FailureRates> progress;
     private FailureRates rates;
 
-    Turns(Optional<Build> old, Build changed, int maxRuns, Consumer<FailureRates> progress) {
-      this.old = old;
-      this.changed = changed;
+    AlternatingBuilds(
+        Optional<Build> oldBuild, Build newBuild, int maxRuns, Consumer<FailureRates> progress) {
+      this.oldBuild = oldBuild;
+      this.newBuild = newBuild;
       this.maxRuns = maxRuns;
       this.progress = progress;
-      this.rates = evidence.rates(old.isPresent());
+      this.rates = evidence.rates(oldBuild.isPresent());
     }
 
     @Override
     public Optional<Build> next() {
       int limit = rates.isRefuted() ? Math.min(maxRuns, RUNS_IF_REFUTED) : maxRuns;
       // Only further runs of both builds can tell whether another violation is new.
-      boolean isDisputed = old.isPresent() && rates.newViolation().isPresent();
+      boolean isDisputed = oldBuild.isPresent() && rates.newViolation().isPresent();
       return Stream.concat(
-              Stream.of(changed).filter(unused -> isDisputed || rates.needsNewRuns()),
-              old.stream().filter(unused -> isDisputed || rates.needsOldRuns()))
-          .filter(build -> build.started < limit)
-          .min(Comparator.comparingInt(build -> build.started));
+              Stream.of(newBuild).filter(unused -> isDisputed || rates.needsNewRuns()),
+              oldBuild.stream().filter(unused -> isDisputed || rates.needsOldRuns()))
+          .filter(build -> build.startedRuns < limit)
+          .min(Comparator.comparingInt(build -> build.startedRuns));
     }
 
     @Override
-    public boolean keeps(Build build, RunOutcome outcome) {
+    public boolean shouldRetain(Build build, RunOutcome outcome) {
       return build.isNew
           && FindingKind.allIn(outcome.results()).stream()
-              .anyMatch(kind -> !rates.after().violations().containsKey(kind.toString()));
+              .anyMatch(kind -> !rates.newBuild().violations().containsKey(kind.toString()));
     }
 
     @Override
     public void record(Build build, RunOutcome outcome) {
-      if (keeps(build, outcome)) {
+      if (shouldRetain(build, outcome)) {
         examples.add(outcome);
       }
       evidence.add(outcome, build.isNew);
@@ -175,7 +178,7 @@ public final class Confirmation {
     /** A build that never starts is a set-up error. One that rarely fails to is inconclusive. */
     @Override
     public void recordError(Build build, EnvironmentException error) throws EnvironmentException {
-      if (build.started == 1 || error instanceof Simulator.HangException) {
+      if (build.startedRuns == 1 || error instanceof Simulator.HangException) {
         throw error;
       }
       evidence.addInconclusive(error.what(), build.isNew);
@@ -183,7 +186,7 @@ public final class Confirmation {
     }
 
     private void recount() {
-      rates = evidence.rates(old.isPresent());
+      rates = evidence.rates(oldBuild.isPresent());
       progress.accept(rates);
     }
   }

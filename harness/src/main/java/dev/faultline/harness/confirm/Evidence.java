@@ -33,15 +33,16 @@ import java.util.random.RandomGenerator;
  */
 final class Evidence {
 
-  /** A run without its history. {@code effective} are the steps that took effect. */
-  private record Observed(Verdict verdict, List<FindingKind> kinds, List<FaultStep> effective) {}
+  /** A run without its history. {@code effectiveSteps} are the steps that took effect. */
+  private record ObservedRun(
+      Verdict verdict, List<FindingKind> kinds, List<FaultStep> effectiveSteps) {}
 
   private final FindingKind finding;
   private final FaultPlan plan;
   private final MovedSites sites = new MovedSites();
   private final Set<List<String>> triggers = new LinkedHashSet<>();
-  private final List<Observed> before = new ArrayList<>();
-  private final List<Observed> after = new ArrayList<>();
+  private final List<ObservedRun> oldRuns = new ArrayList<>();
+  private final List<ObservedRun> newRuns = new ArrayList<>();
 
   Evidence(FindingKind finding, FaultPlan plan) {
     this.finding = finding;
@@ -62,16 +63,16 @@ final class Evidence {
       addTrigger(run);
     }
     sites.add(run.sites(), isNew);
-    (isNew ? after : before)
+    (isNew ? newRuns : oldRuns)
         .add(
-            new Observed(
+            new ObservedRun(
                 run.verdict(),
                 FindingKind.allIn(run.results()),
                 effectiveSteps(run, run.history().size())));
   }
 
   void addInconclusive(String reason, boolean isNew) {
-    (isNew ? after : before).add(new Observed(Verdict.unknown(reason), List.of(), List.of()));
+    (isNew ? newRuns : oldRuns).add(new ObservedRun(Verdict.unknown(reason), List.of(), List.of()));
   }
 
   private static List<FaultStep> effectiveSteps(RunOutcome run, int lastEvent) {
@@ -85,10 +86,10 @@ final class Evidence {
   }
 
   /** Returns {@code candidate} with its failpoints at the call sites of the new build. */
-  Candidate aim(Candidate candidate, RandomGenerator random) {
+  Candidate retargetFailpoints(Candidate candidate, RandomGenerator random) {
     return candidate.with(
         new FaultPlan(
-            candidate.plan().steps().stream().map(step -> sites.aim(step, random)).toList()));
+            candidate.plan().steps().stream().map(step -> sites.retarget(step, random)).toList()));
   }
 
   /**
@@ -114,9 +115,9 @@ final class Evidence {
 
   /** Counts the runs so far. */
   FailureRates rates(boolean hasOldBuild) {
-    Tally old = Tally.EMPTY;
-    for (Observed run : before) {
-      old = plus(old, run, verdict(run, step -> true));
+    Tally oldTally = Tally.EMPTY;
+    for (ObservedRun run : oldRuns) {
+      oldTally = plus(oldTally, run, verdict(run, step -> true));
     }
     Map<SitePattern, Integer> passesBySite = new LinkedHashMap<>();
     movedFailpoints()
@@ -126,36 +127,36 @@ final class Evidence {
           }
         });
     Map<String, List<SitePattern>> successors = successors();
-    Tally changed = Tally.EMPTY;
+    Tally newTally = Tally.EMPTY;
     Optional<String> lastReason = Optional.empty();
-    for (Observed run : after) {
+    for (ObservedRun run : newRuns) {
       Verdict verdict =
           verdict(
               run,
               step ->
                   site(step).stream()
                       .allMatch(successors.getOrDefault(step.id(), List.of())::contains));
-      changed = plus(changed, run, verdict);
+      newTally = plus(newTally, run, verdict);
       if (verdict instanceof Verdict.Unknown(String reason)) {
         lastReason = Optional.of(reason);
       } else if (verdict instanceof Verdict.Valid) {
-        run.effective().stream()
+        run.effectiveSteps().stream()
             .flatMap(step -> site(step).stream())
             .forEach(site -> passesBySite.computeIfPresent(site, (unused, passes) -> passes + 1));
       }
     }
     return new FailureRates(
-        hasOldBuild ? Optional.of(old) : Optional.empty(), changed, passesBySite, lastReason);
+        hasOldBuild ? Optional.of(oldTally) : Optional.empty(), newTally, passesBySite, lastReason);
   }
 
-  private Tally plus(Tally tally, Observed run, Verdict verdict) {
+  private Tally plus(Tally tally, ObservedRun run, Verdict verdict) {
     return tally.plus(run.kinds().stream().anyMatch(finding::resembles), verdict, run.kinds());
   }
 
   /** Returns the run's verdict, or UNKNOWN if it is VALID but lacks a part of every trigger. */
-  private Verdict verdict(Observed run, Predicate<FaultStep> isOnTarget) {
+  private Verdict verdict(ObservedRun run, Predicate<FaultStep> isOnTarget) {
     List<String> effective =
-        run.effective().stream().filter(isOnTarget).map(FaultStep::id).toList();
+        run.effectiveSteps().stream().filter(isOnTarget).map(FaultStep::id).toList();
     List<String> missing =
         triggers.stream()
             .map(trigger -> trigger.stream().filter(id -> !effective.contains(id)).toList())

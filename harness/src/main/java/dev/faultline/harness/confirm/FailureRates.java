@@ -19,15 +19,15 @@ import java.util.stream.Stream;
  * runs to show that its rate is below a tenth of that estimate. After n passes and no failure, a
  * rate above 3/n is rejected with 95 % confidence (the rule of three).
  *
- * @param before the runs of the build that had the finding; empty if that build is not available
- * @param after the runs of the changed build
+ * @param oldBuild the runs of the build that had the finding; empty if that build is not available
+ * @param newBuild the runs of the changed build
  * @param passesBySite the passes of the changed build at each site to which a necessary failpoint
  *     has moved
  * @param inconclusiveReason the reason of the changed build's last inconclusive run
  */
 public record FailureRates(
-    Optional<Tally> before,
-    Tally after,
+    Optional<Tally> oldBuild,
+    Tally newBuild,
     Map<SitePattern, Integer> passesBySite,
     Optional<String> inconclusiveReason) {
 
@@ -35,23 +35,23 @@ public record FailureRates(
   static final int MIN_OLD_FAILURES = 5;
   private static final int MIN_PASSES = 60;
   private static final int RULE_OF_THREE = 3;
-  private static final int IMPROVEMENT = 10;
+  private static final int IMPROVEMENT_FACTOR = 10;
 
   /** Stricter than usual, because the test is repeated after each run, and for each kind. */
   private static final double REGRESSION_SIGNIFICANCE = 0.01;
 
   /** Returns whether the old build needs more runs before its failure rate can be estimated. */
   boolean needsOldRuns() {
-    return before
+    return oldBuild
         .filter(old -> old.runs() < MIN_OLD_RUNS || old.failed() < MIN_OLD_FAILURES)
         .isPresent();
   }
 
   /** Returns the number of runs that the new build must pass, given the old runs so far. */
   int requiredPasses() {
-    return before
+    return oldBuild
         .filter(old -> old.failed() >= MIN_OLD_FAILURES)
-        .map(old -> Math.ceilDiv(RULE_OF_THREE * IMPROVEMENT * old.runs(), old.failed()))
+        .map(old -> Math.ceilDiv(RULE_OF_THREE * IMPROVEMENT_FACTOR * old.runs(), old.failed()))
         .filter(passes -> passes > MIN_PASSES)
         .orElse(MIN_PASSES);
   }
@@ -60,28 +60,28 @@ public record FailureRates(
    * Returns whether the new build lacks passes, and further runs can be expected to supply them.
    */
   boolean needsNewRuns() {
-    return (after.passed() < requiredPasses() || untestedSite().isPresent()) && !neverPasses();
+    return (newBuild.passed() < requiredPasses() || untestedSite().isPresent()) && !neverPasses();
   }
 
   private boolean neverPasses() {
-    return after.passed() == 0 && after.runs() >= requiredPasses();
+    return newBuild.passed() == 0 && newBuild.runs() >= requiredPasses();
   }
 
   /** Returns a site with too few passes to exclude that it fails as often as the old build. */
   private Optional<SitePattern> untestedSite() {
     return passesBySite.entrySet().stream()
-        .filter(site -> site.getValue() * IMPROVEMENT < requiredPasses())
+        .filter(site -> site.getValue() * IMPROVEMENT_FACTOR < requiredPasses())
         .map(Map.Entry::getKey)
         .findFirst();
   }
 
   /** Returns whether the new build has the finding, or is shown to have introduced a violation. */
   boolean isRefuted() {
-    FailureRate never = FailureRate.of(0, before.orElse(Tally.EMPTY).runs());
-    return after.failed() > 0
+    FailureRate zeroRate = FailureRate.of(0, oldBuild.orElse(Tally.EMPTY).runs());
+    return newBuild.failed() > 0
         || newViolations()
-            .map(kind -> FailureRate.of(kind.getValue(), after.runs()))
-            .anyMatch(rate -> rate.pValueOfExceeding(never) <= REGRESSION_SIGNIFICANCE);
+            .map(kind -> FailureRate.of(kind.getValue(), newBuild.runs()))
+            .anyMatch(rate -> rate.pValueOfExceeding(zeroRate) <= REGRESSION_SIGNIFICANCE);
   }
 
   /** Returns VALID if the fix is confirmed, INVALID if it is refuted, and otherwise UNKNOWN. */
@@ -89,7 +89,7 @@ public record FailureRates(
     if (isRefuted()) {
       return ExitCode.INVALID;
     }
-    return weakness().isPresent() ? ExitCode.UNKNOWN : ExitCode.VALID;
+    return weakEvidenceReason().isPresent() ? ExitCode.UNKNOWN : ExitCode.VALID;
   }
 
   /**
@@ -97,10 +97,10 @@ public record FailureRates(
    * That is so if these have become significantly more frequent, by at least half the failure rate.
    */
   private boolean mayHideFailures() {
-    Tally old = before.orElse(Tally.EMPTY);
+    Tally old = oldBuild.orElse(Tally.EMPTY);
     FailureRate earlier = FailureRate.of(old.others(), old.runs());
-    FailureRate now = FailureRate.of(after.others(), after.runs());
-    return now.share() - earlier.share() >= old.rate().share() / 2
+    FailureRate now = FailureRate.of(newBuild.others(), newBuild.runs());
+    return now.fraction() - earlier.fraction() >= old.rate().fraction() / 2
         && now.pValueOfExceeding(earlier) <= FailureRate.SIGNIFICANCE;
   }
 
@@ -113,16 +113,18 @@ public record FailureRates(
 
   private Stream<Map.Entry<String, Integer>> newViolations() {
     List<FindingKind> old =
-        before.orElse(Tally.EMPTY).violations().keySet().stream().map(FindingKind::parse).toList();
-    return after.violations().entrySet().stream()
+        oldBuild.orElse(Tally.EMPTY).violations().keySet().stream()
+            .map(FindingKind::parse)
+            .toList();
+    return newBuild.violations().entrySet().stream()
         .filter(kind -> old.stream().noneMatch(FindingKind.parse(kind.getKey())::resembles));
   }
 
   /** Returns why a fix that is not refuted is not confirmed either; empty if it is confirmed. */
-  private Optional<String> weakness() {
+  private Optional<String> weakEvidenceReason() {
     String example =
         inconclusiveReason.map(reason -> "; in the last inconclusive run, " + reason).orElse("");
-    if (before.isEmpty()) {
+    if (oldBuild.isEmpty()) {
       return Optional.of(
           "the finding did not recur, but the old build's failure rate is unknown; pass it with --old-program");
     }
@@ -134,17 +136,17 @@ public record FailureRates(
     if (neverPasses() || mayHideFailures()) {
       return Optional.of(
           "the finding did not recur, but %d of the new build's %d runs were inconclusive or had a violation that both builds have, which may hide it%s"
-              .formatted(after.others(), after.runs(), example));
+              .formatted(newBuild.others(), newBuild.runs(), example));
     }
     if (needsOldRuns()) {
       return Optional.of(
           "the old build must run %d times and fail %d times; shrink the run first, or raise --time-limit and --runs"
               .formatted(MIN_OLD_RUNS, MIN_OLD_FAILURES));
     }
-    if (after.passed() < requiredPasses()) {
+    if (newBuild.passed() < requiredPasses()) {
       return Optional.of(
           "the new build passed %d runs, and the old build's failure rate requires %d; raise --time-limit and --runs%s"
-              .formatted(after.passed(), requiredPasses(), example));
+              .formatted(newBuild.passed(), requiredPasses(), example));
     }
     return untestedSite()
         .map(site ->
@@ -155,44 +157,44 @@ public record FailureRates(
 
   /** Returns the conclusion and its reason, in one sentence. */
   public String conclusion() {
-    if (after.failed() > 0) {
+    if (newBuild.failed() > 0) {
       return "Not fixed: the new build still fails";
     }
     if (isRefuted()) {
       return "The finding did not recur, but the new build has another violation: "
           + newViolation().orElseThrow().title();
     }
-    if (weakness().isPresent()) {
-      return "Weak evidence: " + weakness().get();
+    if (weakEvidenceReason().isPresent()) {
+      return "Weak evidence: " + weakEvidenceReason().get();
     }
     return String.format(
         Locale.ROOT,
         "Fixed: the new build fails in less than %.1f %% of these runs, with 95 %% confidence",
-        100.0 * RULE_OF_THREE / after.passed());
+        100.0 * RULE_OF_THREE / newBuild.passed());
   }
 
   /**
-   * Returns a sentence on whether the finding is a regression, if {@link #after} are runs of an
+   * Returns a sentence on whether the finding is a regression, if {@link #newBuild} are runs of an
    * earlier {@code release}.
    */
   public String describeBaseline(String release) {
-    Tally hunted = before.orElse(Tally.EMPTY);
+    Tally hunted = oldBuild.orElse(Tally.EMPTY);
     String conclusion =
-        after.failed() > 0
+        newBuild.failed() > 0
             ? "not a regression"
             : hunted.failed() >= MIN_OLD_FAILURES
-                    && hunted.rate().pValueOfExceeding(FailureRate.of(0, after.passed()))
+                    && hunted.rate().pValueOfExceeding(FailureRate.of(0, newBuild.passed()))
                         <= FailureRate.SIGNIFICANCE
                 ? "probably a regression"
                 : "too few failures to tell whether this is a regression";
     return "%s: in variations of this run, %s with %s, and %s with the hunted version"
-        .formatted(conclusion, after.describe(), release, hunted.describe());
+        .formatted(conclusion, newBuild.describe(), release, hunted.describe());
   }
 
   /** Returns a text such as {@code old: 14 of 20 runs fail; new: 0 of 60 runs fail}. */
   public String describe() {
-    return before.map(old -> "old: " + old.describe() + "; ").orElse("")
+    return oldBuild.map(old -> "old: " + old.describe() + "; ").orElse("")
         + "new: "
-        + after.describe();
+        + newBuild.describe();
   }
 }

@@ -32,13 +32,13 @@ import java.util.stream.Collectors;
  */
 final class MovedSites {
 
-  private final Map<SitePattern, SiteCount> before = new LinkedHashMap<>();
-  private final Map<SitePattern, SiteCount> after = new LinkedHashMap<>();
+  private final Map<SitePattern, SiteCount> oldSites = new LinkedHashMap<>();
+  private final Map<SitePattern, SiteCount> newSites = new LinkedHashMap<>();
 
   /** Adds the sites that a run of the new or the old build reached. */
   void add(List<SiteCount> sites, boolean isNew) {
     for (SiteCount each : sites) {
-      (isNew ? after : before)
+      (isNew ? newSites : oldSites)
           .merge(
               each.site().name(),
               each,
@@ -48,9 +48,9 @@ final class MovedSites {
 
   /** Returns the patterns that stand for {@code pattern} in the new build. Never empty. */
   List<SitePattern> successors(SitePattern pattern) {
-    List<CallSite> vanished = onlyIn(before, after, pattern.call());
+    List<CallSite> vanished = onlyIn(oldSites, newSites, pattern.call());
     List<SitePattern> successors = new ArrayList<>();
-    for (CallSite added : onlyIn(after, before, pattern.call())) {
+    for (CallSite added : onlyIn(newSites, oldSites, pattern.call())) {
       double best = vanished.stream().mapToDouble(old -> similarity(old, added)).max().orElse(0);
       if (best > 0
           && !added.matches(pattern)
@@ -60,14 +60,14 @@ final class MovedSites {
       }
     }
     if (successors.isEmpty()
-        || after.values().stream().anyMatch(each -> each.site().matches(pattern))) {
+        || newSites.values().stream().anyMatch(each -> each.site().matches(pattern))) {
       successors.add(pattern);
     }
     return successors;
   }
 
   /** Returns {@code step} with its failpoint, if any, at a random one of its successors. */
-  FaultStep aim(FaultStep step, RandomGenerator random) {
+  FaultStep retarget(FaultStep step, RandomGenerator random) {
     Fault fault = step.fault();
     Failpoint failpoint = fault.failpoint();
     if (failpoint == null) {
@@ -79,7 +79,7 @@ final class MovedSites {
       return step;
     }
     // The calls of one site may now be spread over several.
-    long calls = Collections.max(Objects.requireNonNull(after.get(site)).calls().values());
+    long calls = Collections.max(Objects.requireNonNull(newSites.get(site)).calls().values());
     Failpoint moved =
         new Failpoint(
             failpoint.action(),
@@ -87,9 +87,9 @@ final class MovedSites {
             site,
             Math.clamp(calls, 1, failpoint.call()),
             failpoint.isOptional());
-    Fault aimed =
+    Fault retargeted =
         new Fault(new ArmFailpoint(moved), fault.variant(), fault.nodes(), fault.target());
-    return new FaultStep(step.id(), step.trigger(), step.duration(), aimed, step.until());
+    return new FaultStep(step.id(), step.trigger(), step.duration(), retargeted, step.until());
   }
 
   private static List<CallSite> onlyIn(
@@ -110,7 +110,7 @@ final class MovedSites {
   }
 
   private static Set<String> functions(CallSite site) {
-    return site.ownFrames().stream()
+    return site.applicationFrames().stream()
         .map(StackFrame::function)
         .collect(Collectors.toCollection(TreeSet::new));
   }

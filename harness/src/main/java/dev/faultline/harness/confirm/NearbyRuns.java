@@ -48,7 +48,7 @@ public record NearbyRuns(Scenario scenario, FaultPlan plan) {
     if (scenario.cluster().kind() == ClusterKind.SIMULATED) {
       options.put(SimulatorFaultOptions.BRANCH, new Branch(Duration.ZERO, fresh).toString());
     }
-    options.put(FaultSettings.PLAN, new PlanJson().writeInLine(shiftedPlan(number)));
+    options.put(FaultSettings.PLAN, new PlanJson().writeSingleLine(shiftedPlan(number)));
     return options;
   }
 

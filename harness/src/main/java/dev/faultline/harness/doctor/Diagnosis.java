@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
  */
 public record Diagnosis(boolean passed, List<String> advice) {
 
-  private static final String DATA_ELSEWHERE =
+  private static final String DATA_DIRECTORY_ADVICE =
       "The system probably stores data outside {data}. Pass {data} as its data directory under 'arguments' or 'environment', or set the image's data directory. With a Compose file, host directories and supporting services are not wiped.";
 
   /**
@@ -37,7 +37,7 @@ public record Diagnosis(boolean passed, List<String> advice) {
    * @param results the results of all checkers, starting with that of the workload
    */
   public static Diagnosis of(
-      Control control, Verdict verdict, History history, List<CheckResult> results) {
+      ControlRun control, Verdict verdict, History history, List<CheckResult> results) {
     return switch (control) {
       case NO_FAULTS -> withoutFaults(verdict, history, results);
       case DATA_LOSS -> afterDataLoss(verdict, history, results);
@@ -67,7 +67,7 @@ public record Diagnosis(boolean passed, List<String> advice) {
     IntStream events =
         IntStream.range(0, history.size()).filter(event -> history.f(event).equals(function));
     String commonestError =
-        FrequentErrors.among(history, events)
+        FrequentErrors.mostFrequent(history, events)
             .flatMap(errors -> errors.getFirst().message().lines().findFirst())
             .map(message -> " (" + message + ")")
             .orElse("");
@@ -83,17 +83,17 @@ public record Diagnosis(boolean passed, List<String> advice) {
     if (workload.checker().equals(RulesChecker.NAME)) {
       return "A rule is violated without any fault. Check that it holds for the initial state, and while other operations are in progress.";
     }
-    return readMistake(history)
+    return diagnoseReads(history)
         .or(() ->
             workload.violations().stream()
-                .flatMap(finding -> mistakeOf(finding).stream())
+                .flatMap(finding -> adviceFor(finding).stream())
                 .findFirst())
         .orElse(
             "Either this is a real bug, or the system guarantees less than the workload checks. Reads from followers or caches are a common cause; see --workload and --consistency-model.");
   }
 
   /** Recognizes reads that never see any write, or only the writes of their own node. */
-  private static Optional<String> readMistake(History history) {
+  private static Optional<String> diagnoseReads(History history) {
     Map<List<Object>, Set<String>> writers = new LinkedHashMap<>();
     Set<String> readers = new LinkedHashSet<>();
     boolean sawValue = false;
@@ -132,7 +132,7 @@ public record Diagnosis(boolean passed, List<String> advice) {
             "Each node returned only the values that were written through it, so the nodes do not form one cluster. Pass the peers' addresses under 'arguments', or use one node (run: {nodes: 1}).");
   }
 
-  private static Optional<String> mistakeOf(Finding finding) {
+  private static Optional<String> adviceFor(Finding finding) {
     if (finding.is(ObjectAnomaly.GARBAGE_READ) || finding.is(ObjectAnomaly.FUTURE_READ)) {
       return Optional.of(
           "A read returned a value that no client had written. Check that 'value' points to the value in the response, and that no data survives from earlier runs outside {data}.");
@@ -159,12 +159,12 @@ public record Diagnosis(boolean passed, List<String> advice) {
               workload.checker().equals(RulesChecker.NAME)
                   ? List.of(
                       "The rules also hold for an empty system. Add a rule that compares a result with the number or sum of acknowledged operations.",
-                      "If there is such a rule: " + DATA_ELSEWHERE)
-                  : List.of(DATA_ELSEWHERE));
+                      "If there is such a rule: " + DATA_DIRECTORY_ADVICE)
+                  : List.of(DATA_DIRECTORY_ADVICE));
       case Verdict.Invalid unused when precedesWipe(history, workload) ->
           failed(
               "The violation occurred before the wipe, so the nodes may have started with the data of the first control. "
-                  + DATA_ELSEWHERE);
+                  + DATA_DIRECTORY_ADVICE);
       case Verdict.Invalid unused ->
           new Diagnosis(
               true,

@@ -26,7 +26,7 @@ final class Branches implements Variation {
   private final NodeWatch watch;
   private final long branchNanos;
   private final boolean removesFault;
-  private int started;
+  private int startedRuns;
   private Tally tally = Tally.EMPTY;
 
   private Branches(Candidate candidate, NodeWatch watch, long branchNanos, boolean removesFault) {
@@ -47,13 +47,13 @@ final class Branches implements Variation {
    *
    * @param watch suppresses the fault, unless {@code candidate} already lacks it
    */
-  static Branches without(Candidate candidate, NodeWatch watch, long branchNanos) {
+  static Branches withoutFault(Candidate candidate, NodeWatch watch, long branchNanos) {
     return new Branches(candidate, watch, branchNanos, true);
   }
 
   @Override
   public Candidate nextRun() {
-    int number = started++;
+    int number = startedRuns++;
     if (removesFault && number == 0) {
       return candidate;
     }
@@ -63,7 +63,8 @@ final class Branches implements Variation {
     return candidate.with(
         SimulatorFaultOptions.BRANCH,
         Stream.concat(
-                scenario.world().branches().stream().filter(each -> each.at().compareTo(at) < 0),
+                scenario.simulatorFaults().branches().stream()
+                    .filter(each -> each.at().compareTo(at) < 0),
                 Stream.of(added))
             .map(Branch::toString)
             .collect(Collectors.joining(",")));
@@ -97,7 +98,7 @@ final class Branches implements Variation {
   }
 
   boolean needsRuns() {
-    return started
+    return startedRuns
         < (tally.failed() == 0 || tally.failed() == tally.runs() ? UNANIMOUS_RUNS : MAX_RUNS);
   }
 }

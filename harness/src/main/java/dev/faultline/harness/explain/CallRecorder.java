@@ -53,12 +53,14 @@ final class CallRecorder implements Tracer {
   /**
    * Returns a call tree for each interval in which functions with names ran.
    *
-   * @param end abandons the replay when it completes
+   * @param stopSignal abandons the replay when it completes
    */
   static List<Stack> record(
-      Replay replay, List<Interval> intervals, SourceLines lines, CompletableFuture<?> end)
+      Replay replay, List<Interval> intervals, SourceLines lines, CompletableFuture<?> stopSignal)
       throws IOException, EnvironmentException {
-    if (replay.platform() != Platform.LINUX_SIMULATOR || intervals.isEmpty() || end.isDone()) {
+    if (replay.platform() != Platform.LINUX_SIMULATOR
+        || intervals.isEmpty()
+        || stopSignal.isDone()) {
       return List.of();
     }
     long offset = replay.offsetNanos();
@@ -71,7 +73,7 @@ final class CallRecorder implements Tracer {
     try (RunSetup setup = replay.candidate().prepare(Path.of(""))) {
       var unused =
           SimulatedRun.of(
-              setup.request().with(recorder), CompletableFuture.anyOf(end, recorder.done));
+              setup.request().with(recorder), CompletableFuture.anyOf(stopSignal, recorder.done));
     }
     List<Stack> trees = new ArrayList<>();
     for (int i = 0; i < intervals.size(); i++) {
@@ -108,7 +110,7 @@ final class CallRecorder implements Tracer {
   }
 
   @Override
-  public void happened(NodeEvent event) {
+  public void onEvent(NodeEvent event) {
     if (event instanceof TraceEvent.FunctionEntered call) {
       calls.add(call);
     } else if (event instanceof TraceEvent.SegmentSent) {

@@ -38,7 +38,7 @@ final class Capture implements Tracer {
 
   private final long offsetNanos;
   private final long violationNanos;
-  private final NodeWatch story;
+  private final NodeWatch delegate;
   private final List<Entry> entries = new ArrayList<>();
   private final List<InjectedFault> faults = new ArrayList<>();
   private final Set<SimulatorFault> enabledFaults = EnumSet.noneOf(SimulatorFault.class);
@@ -53,24 +53,24 @@ final class Capture implements Tracer {
    *
    * @param offsetNanos the simulator's time at which the run's clock shows 0
    * @param violationNanos the time on the run's clock after which no stacks or faults are needed
-   * @param story receives all events that an ordinary watch would
+   * @param delegate receives all events that an ordinary watch would
    * @param onViolation runs once, at the first event after the violation
    */
-  Capture(long offsetNanos, long violationNanos, NodeWatch story, Runnable onViolation) {
+  Capture(long offsetNanos, long violationNanos, NodeWatch delegate, Runnable onViolation) {
     this.onViolation = onViolation;
     this.offsetNanos = offsetNanos;
     this.violationNanos = violationNanos;
-    this.story = story;
+    this.delegate = delegate;
   }
 
   @Override
-  public void happened(NodeEvent event) {
+  public void onEvent(NodeEvent event) {
     if (!isPastViolation && event.nanos() - offsetNanos > violationNanos) {
       isPastViolation = true;
       onViolation.run();
     }
     if (!(event instanceof TraceEvent)) {
-      story.happened(event);
+      delegate.onEvent(event);
     }
     boolean isNeeded =
         event instanceof TraceEvent

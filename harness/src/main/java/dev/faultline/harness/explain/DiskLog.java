@@ -67,9 +67,9 @@ final class DiskLog {
       return name.equals(RENAME);
     }
 
-    /** Returns whether this is a sync that had succeeded by the time {@code by}. */
-    boolean hasSucceededBy(long by) {
-      return endNanos != null && endNanos <= by && !hasFailed;
+    /** Returns whether this is a sync that had succeeded by the time {@code deadlineNanos}. */
+    boolean hasSucceededBy(long deadlineNanos) {
+      return endNanos != null && endNanos <= deadlineNanos && !hasFailed;
     }
 
     String describe() {
@@ -133,7 +133,7 @@ final class DiskLog {
                 entry.nanos(),
                 lost.node(),
                 lost.files().stream()
-                    .filter(MachineEvent.LeftFile::isTorn)
+                    .filter(MachineEvent.SurvivingFile::isTorn)
                     .map(DiskLog::lostTail)
                     .toList());
         default -> {}
@@ -141,7 +141,7 @@ final class DiskLog {
     }
   }
 
-  private static FileLoss lostTail(MachineEvent.LeftFile file) {
+  private static FileLoss lostTail(MachineEvent.SurvivingFile file) {
     ByteRange tail = new ByteRange(file.sizeBytes(), file.writtenBytes());
     return new FileLoss(
         file.name(), file.writtenBytes(), file.sizeBytes(), List.of(tail), new byte[0]);
@@ -222,25 +222,25 @@ final class DiskLog {
   }
 
   private static Loss loss(FileLoss file, List<Call> recent, long nanos) {
-    List<Call> ofFile = callsOn(file.file(), recent);
+    List<Call> fileCalls = callsOn(file.file(), recent);
     int durable = 0;
-    for (int i = 0; i < ofFile.size(); i++) {
-      durable = ofFile.get(i).hasSucceededBy(nanos) ? i + 1 : durable;
+    for (int i = 0; i < fileCalls.size(); i++) {
+      durable = fileCalls.get(i).hasSucceededBy(nanos) ? i + 1 : durable;
     }
     // A later sync does not save data whose sync has failed, so then look further back.
     Optional<Call> change =
-        ofFile.stream()
+        fileCalls.stream()
             .skip(durable)
             .filter(call -> isUndone(call, file))
             .findFirst()
             .or(() ->
-                ofFile.reversed().stream()
+                fileCalls.reversed().stream()
                     .filter(call -> call.isWrite() && isUndone(call, file))
-                    .filter(unused -> ofFile.stream().anyMatch(call -> call.hasFailed))
+                    .filter(unused -> fileCalls.stream().anyMatch(call -> call.hasFailed))
                     .findFirst());
     Optional<Call> sync =
-        ofFile.stream()
-            .skip(change.map(ofFile::indexOf).orElse(durable))
+        fileCalls.stream()
+            .skip(change.map(fileCalls::indexOf).orElse(durable))
             .filter(call -> call.isSync() && !call.hasSucceededBy(nanos))
             .findFirst();
     LostFile lost =

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * violation became inevitable.
  *
  * <p>Removing a fault changes the timing of everything after it, so one passing run proves little.
- * Each {@link Suspect} is therefore compared with a control: runs that keep the fault, but make
- * other random choices from the same moment on. The controls are also points of the curve that
+ * Each {@link SuspectedFault} is therefore compared with a control: runs that keep the fault, but
+ * make other random choices from the same moment on. The controls are also points of the curve that
  * shows the failure rate over time. Further points bisect the steepest rise of that curve.
  *
  * <p>The next run always goes to the variation that has had the fewest, so the results are balanced
@@ -53,13 +53,13 @@ final class Experiments implements Experiment<Branches> {
   private final FindingMatcher matcher;
   private final LogAnalysis logs;
   private final IntConsumer progress;
-  private final List<Suspect> suspects;
+  private final List<SuspectedFault> suspects;
 
   /** The variations that keep all faults, by the simulator's time at which they branch. */
   private final NavigableMap<Long, Branches> branches = new TreeMap<>();
 
   /** The times of the branches that are not only controls. */
-  private final SortedSet<Long> curve = new TreeSet<>();
+  private final SortedSet<Long> curveTimes = new TreeSet<>();
 
   private int bisections;
   private int runs;
@@ -70,7 +70,7 @@ final class Experiments implements Experiment<Branches> {
     this.matcher = matcher;
     this.logs = logs;
     this.progress = progress;
-    this.suspects = Suspect.allIn(replay);
+    this.suspects = SuspectedFault.allIn(replay);
     suspects.forEach(suspect -> addBranch(suspect.without().branchNanos()));
     Violation violation = replay.violation();
     long lastNanos =
@@ -88,7 +88,7 @@ final class Experiments implements Experiment<Branches> {
 
   private void addToCurve(long nanos) {
     addBranch(nanos);
-    curve.add(nanos);
+    curveTimes.add(nanos);
   }
 
   int runs() {
@@ -97,19 +97,19 @@ final class Experiments implements Experiment<Branches> {
 
   @Override
   public Optional<Branches> next() {
-    return Stream.concat(suspects.stream().map(Suspect::without), branches.values().stream())
+    return Stream.concat(suspects.stream().map(SuspectedFault::without), branches.values().stream())
         .filter(Branches::needsRuns)
-        .min(Comparator.comparingInt(this::effort));
+        .min(Comparator.comparingInt(this::weightedRunCount));
   }
 
-  private int effort(Branches variation) {
+  private int weightedRunCount(Branches variation) {
     int done = variation.rate().runs();
     boolean isRefuted =
         variation.removesFault()
             ? variation.rate().failures() > 0
-            : !curve.contains(variation.branchNanos())
+            : !curveTimes.contains(variation.branchNanos())
                 && suspects.stream()
-                    .map(Suspect::without)
+                    .map(SuspectedFault::without)
                     .filter(without -> without.branchNanos() == variation.branchNanos())
                     .allMatch(without -> without.rate().failures() > 0);
     return isRefuted ? REFUTED_WEIGHT * (done + 1) : done;
@@ -129,7 +129,7 @@ final class Experiments implements Experiment<Branches> {
   /** Adds a branch in the middle of the steepest rise, once the previous one has had some runs. */
   private void bisect() {
     if (bisections == MAX_BISECTIONS
-        || curve.stream().anyMatch(nanos -> rate(nanos).runs() < MIN_RUNS_TO_BISECT)) {
+        || curveTimes.stream().anyMatch(nanos -> rate(nanos).runs() < MIN_RUNS_TO_BISECT)) {
       return;
     }
     Onset.steepest(points(MIN_RUNS_TO_BISECT))

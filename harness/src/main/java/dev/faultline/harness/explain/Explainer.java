@@ -15,7 +15,7 @@ import dev.faultline.harness.shrink.StoredFinding;
 import dev.faultline.harness.shrink.TimeLimit;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.simulation.sites.SourceLines;
-import dev.faultline.harness.story.NodeStory;
+import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.harness.story.Story;
 import dev.faultline.harness.vary.ExperimentRunner;
 import dev.faultline.results.JsonFiles;
@@ -23,7 +23,7 @@ import dev.faultline.results.OperationText;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary;
-import dev.faultline.results.WallReading;
+import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.explain.Explanation;
 import dev.faultline.results.explain.ExplanationFiles;
 import dev.faultline.results.explain.Message;
@@ -59,7 +59,7 @@ public final class Explainer {
   private final TimeLimit shrinkLimit;
 
   /** Completes at the time limit, or on request. */
-  private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> stopSignal = new CompletableFuture<>();
 
   private final SourceLines sourceLines = new SourceLines();
   private final List<String> notes = new ArrayList<>();
@@ -73,13 +73,13 @@ public final class Explainer {
   public Explainer(Duration timeLimit, Consumer<String> progress) {
     this.progress = progress;
     this.shrinkLimit = new TimeLimit(Duration.ofNanos((long) (timeLimit.toNanos() * SHRINK_SHARE)));
-    var unused = end.completeOnTimeout(true, timeLimit.toNanos(), TimeUnit.NANOSECONDS);
+    var unused = stopSignal.completeOnTimeout(true, timeLimit.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Makes {@link #explain} return soon, with what it has found so far. */
   public void stop() {
     shrinkLimit.stop();
-    end.complete(true);
+    stopSignal.complete(true);
   }
 
   /**
@@ -104,8 +104,9 @@ public final class Explainer {
     Violation violation = matcher.original();
     ExplanationFiles files = new ExplanationFiles(report.directory());
     RunSummary summary = report.summary();
-    WallReading clock =
-        Objects.requireNonNullElseGet(summary.clock(), () -> new WallReading(summary.started(), 0));
+    WallClockAnchor clock =
+        Objects.requireNonNullElseGet(
+            summary.clock(), () -> new WallClockAnchor(summary.started(), 0));
 
     Optional<Replay> replay;
     LogAnalysis logs;
@@ -129,14 +130,14 @@ public final class Explainer {
 
     List<Explanation.BranchPoint> points =
         experiments.map(Experiments::branchPoints).orElse(List.of());
-    NodeStory nodes = replay.map(Replay::nodes).orElseGet(NodeStory::new);
+    NodeEventCollector nodes = replay.map(Replay::nodes).orElseGet(NodeEventCollector::new);
     Explanation explanation =
         new Explanation(
             Explanation.VERSION,
-            ShellCommand.portable(report.directory().path()),
+            ShellCommand.portablePath(report.directory().path()),
             finding.equals(stored)
                 ? null
-                : ShellCommand.portable(stored.report().directory().path()),
+                : ShellCommand.portablePath(stored.report().directory().path()),
             violation.kind().toString(),
             violation.finding().claim(),
             violation.nanos(),
@@ -149,7 +150,7 @@ public final class Explainer {
             points,
             Onset.describe(points),
             trace.isEmpty() ? null : trace.get().select(callTrees, exported),
-            logs.select(violation.nodes(), violation.finding().is(LogsChecker.Trouble.EXITED)));
+            logs.select(violation.nodes(), violation.finding().is(LogsChecker.LogAnomaly.EXITED)));
     JsonFiles.write(files.explanation(), explanation);
     RunPage.write(report.directory().reportHtml(), report.finished());
     return explanation;
@@ -158,7 +159,7 @@ public final class Explainer {
   /** Returns the minimized run, or {@code stored} if its violation does not recur. */
   private StoredFinding shrink(StoredFinding stored, Path out)
       throws IOException, EnvironmentException {
-    progress.accept("minimizing " + stored.size());
+    progress.accept("minimizing " + stored.describeSize());
     Optional<MinimizedFinding> smallest =
         new FindingShrinker(stored, out, 1, shrinkLimit, size -> report("  " + size)).shrink();
     if (smallest.isEmpty()) {
@@ -166,7 +167,7 @@ public final class Explainer {
       return stored;
     }
     StoredFinding minimized = StoredFinding.read(smallest.get().report().directory().path());
-    progress.accept("minimized to " + minimized.size());
+    progress.accept("minimized to " + minimized.describeSize());
     return minimized;
   }
 
@@ -186,7 +187,7 @@ public final class Explainer {
       for (RunResults.Check check : RunResults.read(directory.resultsJson()).checks()) {
         if (check.result().checker().equals(FindingShrinker.WARNING_SOURCE)) {
           notes.add(check.result().summary());
-          report = report.with(FindingShrinker.WARNING_SOURCE, check.result().summary());
+          report = report.withWarning(FindingShrinker.WARNING_SOURCE, check.result().summary());
         }
       }
     }
@@ -208,7 +209,9 @@ public final class Explainer {
     Optional<Replay> replay;
     try {
       replay =
-          end.isDone() ? Optional.empty() : Replay.of(finding.candidate(), violation, logs, end);
+          stopSignal.isDone()
+              ? Optional.empty()
+              : Replay.of(finding.candidate(), violation, logs, stopSignal);
     } catch (EnvironmentException e) {
       notes.add("The replay failed, %s The reason: %s".formatted(missing, e.getMessage()));
       return Optional.empty();
@@ -229,7 +232,7 @@ public final class Explainer {
       Replay replay,
       ExplanationFiles files,
       List<String> nodes,
-      WallReading clock,
+      WallClockAnchor clock,
       List<String> names)
       throws IOException {
     Capture capture = replay.capture();
@@ -254,7 +257,7 @@ public final class Explainer {
 
   private List<Explanation.Stack> callTrees(Replay replay, TraceAnalysis trace) throws IOException {
     try {
-      return CallRecorder.record(replay, trace.handlingIntervals(), sourceLines, end);
+      return CallRecorder.record(replay, trace.handlingIntervals(), sourceLines, stopSignal);
     } catch (EnvironmentException e) {
       notes.add("The functions that ran could not be recorded: " + e.getMessage());
       return List.of();
@@ -275,7 +278,7 @@ public final class Explainer {
       notes.add("No fault precedes the violation, so none is necessary.");
     }
     try {
-      if (!new ExperimentRunner(Optional.empty(), end).run(experiments)) {
+      if (!new ExperimentRunner(Optional.empty(), stopSignal).run(experiments)) {
         notes.add(
             "The experiments were cut short after %s. For narrower intervals, raise --time-limit."
                 .formatted(NumberText.count(experiments.runs(), "run")));
@@ -324,6 +327,6 @@ public final class Explainer {
             history.clientName(history.process(invocation)),
             route.isEmpty() ? "" : " to " + route,
             call.replace("  ", " ").strip(),
-            OperationText.word(text.outcome(invocation)));
+            OperationText.label(text.outcome(invocation)));
   }
 }

@@ -13,7 +13,7 @@ final class FrameText {
           "(syscall|net|os|internal/poll|(runtime/internal|internal/runtime)/syscall[/\\w]*"
               + "|sun\\.nio|java\\.(io|net|nio)|jdk\\.internal)\\.|<?std::(sys|fs|io|net)");
 
-  private static final Pattern START =
+  private static final Pattern THREAD_START_FUNCTION =
       Pattern.compile("_start|__libc_start\\w+|_*clone3?|start_thread|runtime\\.(goexit|main)");
 
   private FrameText() {}
@@ -49,7 +49,7 @@ final class FrameText {
     }
     return stack.stream()
         .skip(first)
-        .filter(frame -> !START.matcher(frame.function()).matches())
+        .filter(frame -> !THREAD_START_FUNCTION.matcher(frame.function()).matches())
         .map(frame -> (name(frame) + "  " + position(frame)).strip())
         .toList();
   }

@@ -4,7 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import dev.faultline.checkers.logs.CrashMessage;
 import dev.faultline.harness.shrink.FindingMatcher;
-import dev.faultline.results.WallReading;
+import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.explain.Explanation.DistinctiveLine;
 import dev.faultline.results.explain.Explanation.LogLine;
 import dev.faultline.results.explain.Explanation.Logs;
@@ -62,7 +62,7 @@ final class LogAnalysis {
   }
 
   private final List<String> nodes;
-  private final WallReading clock;
+  private final WallClockAnchor clock;
   private final long violationNanos;
 
   /** The explained run's lines up to its violation, in time order. */
@@ -82,7 +82,7 @@ final class LogAnalysis {
       Path directory,
       boolean endAtViolation,
       List<String> nodes,
-      WallReading clock,
+      WallClockAnchor clock,
       long violationNanos)
       throws IOException {
     this.nodes = nodes;
@@ -148,25 +148,25 @@ final class LogAnalysis {
    * without a panic, this is its last exception.
    */
   private Optional<Panic> lastPanic(String node, boolean hasCrashed) {
-    List<LogLine> own = linesOf(node);
+    List<LogLine> nodeLines = linesOf(node);
     int first = -1;
-    for (int i = 0; i < own.size(); i++) {
-      boolean continuesPanic = first >= 0 && hasSameTime(own.get(first), own.get(i));
-      if (!continuesPanic && beginsPanic(own.get(i).text())) {
+    for (int i = 0; i < nodeLines.size(); i++) {
+      boolean continuesPanic = first >= 0 && hasSameTime(nodeLines.get(first), nodeLines.get(i));
+      if (!continuesPanic && beginsPanic(nodeLines.get(i).text())) {
         first = i;
       }
     }
     if (first < 0 && hasCrashed) {
-      first = lastException(own);
+      first = lastException(nodeLines);
     }
     if (first < 0) {
       return Optional.empty();
     }
-    LogLine head = own.get(first);
+    LogLine head = nodeLines.get(first);
     return Optional.of(
         new Panic(
             node,
-            own.subList(first, own.size()).stream()
+            nodeLines.subList(first, nodeLines.size()).stream()
                 .takeWhile(line -> hasSameTime(head, line))
                 .map(LogLine::text)
                 .filter(text -> !text.isBlank())
@@ -216,16 +216,16 @@ final class LogAnalysis {
   }
 
   private List<LogLine> recent(List<String> suspects, List<Panic> panics) {
-    List<LogLine> own =
+    List<LogLine> nodeLines =
         withoutPanics(lines, panics).stream()
             .filter(line -> suspects.isEmpty() || suspects.contains(line.node()))
             .toList();
-    return own.subList(Math.max(0, own.size() - MAX_RECENT), own.size());
+    return nodeLines.subList(Math.max(0, nodeLines.size() - MAX_RECENT), nodeLines.size());
   }
 
   /** Removes blank lines, and each shown panic with the rest of its stack trace. */
   private static List<LogLine> withoutPanics(List<LogLine> all, List<Panic> panics) {
-    List<LogLine> left = new ArrayList<>();
+    List<LogLine> remaining = new ArrayList<>();
     Map<String, LogLine> heads = new LinkedHashMap<>();
     for (LogLine line : all) {
       if (panics.stream()
@@ -235,10 +235,10 @@ final class LogAnalysis {
       }
       LogLine head = heads.get(line.node());
       if (!line.text().isBlank() && (head == null || !hasSameTime(head, line))) {
-        left.add(line);
+        remaining.add(line);
       }
     }
-    return left;
+    return remaining;
   }
 
   private static boolean beginsPanic(String line) {

@@ -113,8 +113,8 @@ final class MessageLog {
             last.sentNanos,
             last.arrivedNanos,
             last.flow.isDatagram() ? last.arrivedNanos : direction.readNanos(wire.end()),
-            party(last.flow.from()),
-            party(last.flow.to()),
+            displayName(last.flow.from()),
+            displayName(last.flow.to()),
             wire.sizeBytes(),
             wire.type(),
             wire.text(),
@@ -123,7 +123,7 @@ final class MessageLog {
   }
 
   /** Returns the name under which messages show a host of the simulator. */
-  static String party(String host) {
+  static String displayName(String host) {
     return host.equals(ClientHost.NAME) ? Message.CLIENT : host;
   }
 
@@ -186,7 +186,7 @@ final class MessageLog {
       addOperation(history, i, i, Message.CLIENT, node, request);
       if (text.outcome(i) != EventType.INFO) {
         String response =
-            request + " " + text.value(i) + ": " + OperationText.word(text.outcome(i));
+            request + " " + text.value(i) + ": " + OperationText.label(text.outcome(i));
         addOperation(history, i, history.counterpart(i), node, Message.CLIENT, response);
       }
     }

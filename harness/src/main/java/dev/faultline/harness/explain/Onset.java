@@ -25,7 +25,7 @@ record Onset(BranchPoint before, BranchPoint after) {
   }
 
   double rise() {
-    return after.rate().share() - before.rate().share();
+    return after.rate().fraction() - before.rate().fraction();
   }
 
   /** Interprets the failure rates of branch points in time order; empty if there are none. */
@@ -35,7 +35,8 @@ record Onset(BranchPoint before, BranchPoint after) {
     }
     FailureRate all = total(points);
     if (all.runs() < MIN_RUNS) {
-      return "%s branches fail. That is too few runs for a conclusion.".formatted(all.counts());
+      return "%s branches fail. That is too few runs for a conclusion."
+          .formatted(all.formatCounts());
     }
     if (all.failures() == all.runs()) {
       return "Every branch fails, so there is no sign that the failure depends on timing.";
@@ -53,11 +54,11 @@ record Onset(BranchPoint before, BranchPoint after) {
                 .formatted(
                     NumberText.seconds(points.get(i - 1).nanos()),
                     NumberText.seconds(points.get(i).nanos()),
-                    total(points.subList(0, i)).counts(),
-                    total(points.subList(i, points.size())).counts()))
+                    total(points.subList(0, i)).formatCounts(),
+                    total(points.subList(i, points.size())).formatCounts()))
         .orElse(
             "%s branches fail. These runs show no significant rise at any time."
-                .formatted(all.counts()));
+                .formatted(all.formatCounts()));
   }
 
   private static double pValue(List<BranchPoint> points, int firstLater) {

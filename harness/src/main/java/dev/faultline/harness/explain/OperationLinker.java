@@ -51,7 +51,7 @@ final class OperationLinker {
     /** When each part of the response arrived. */
     final List<Long> responseNanos = new ArrayList<>();
 
-    boolean isTaken;
+    boolean isAssigned;
 
     Exchange(MessageLog.Item request) {
       this.request = request.message();
@@ -71,7 +71,7 @@ final class OperationLinker {
   private final NavigableMap<Long, List<Exchange>> exchanges = new TreeMap<>();
 
   /** The invocations that have been given an exchange, in order, by its connection. */
-  private final SetMultimap<Integer, Integer> users =
+  private final SetMultimap<Integer, Integer> invocationsByConnection =
       MultimapBuilder.treeKeys().treeSetValues().build();
 
   private final Integer[] operations;
@@ -118,9 +118,9 @@ final class OperationLinker {
     for (int invocation : withoutFirstRequest) {
       candidates(invocation, history.node(invocation)).stream()
           .findFirst()
-          .ifPresent(exchange -> take(exchange, invocation));
+          .ifPresent(exchange -> assign(exchange, invocation));
     }
-    for (int connection : List.copyOf(users.keySet())) {
+    for (int connection : List.copyOf(invocationsByConnection.keySet())) {
       linkOtherRoundTrips(connection);
     }
     return operations;
@@ -130,7 +130,7 @@ final class OperationLinker {
    * Gives each operation that had {@code connection} to itself the exchanges that it made on it.
    */
   private void linkOtherRoundTrips(int connection) {
-    List<Integer> invocations = List.copyOf(users.get(connection));
+    List<Integer> invocations = List.copyOf(invocationsByConnection.get(connection));
     long busyUntilNanos = Long.MIN_VALUE;
     for (int i = 0; i < invocations.size(); i++) {
       int invocation = invocations.get(i);
@@ -143,7 +143,7 @@ final class OperationLinker {
         unassignedDuring(invocation).stream()
             .filter(exchange -> exchange.connection == connection)
             .filter(exchange -> !exchange.isDecoded || mentionsKey.test(exchange))
-            .forEach(exchange -> take(exchange, invocation));
+            .forEach(exchange -> assign(exchange, invocation));
       }
       busyUntilNanos = Math.max(busyUntilNanos, endNanos(invocation));
     }
@@ -165,7 +165,7 @@ final class OperationLinker {
                 history.type(completion) == EventType.OK
                     || endNanos - exchange.lastResponseUntil(endNanos) < 1_000_000)
             .max(Comparator.comparingLong(exchange -> exchange.lastResponseUntil(endNanos)));
-    last.ifPresent(exchange -> take(exchange, invocation));
+    last.ifPresent(exchange -> assign(exchange, invocation));
     return last.isPresent() && Objects.equals(node, history.node(invocation));
   }
 
@@ -194,7 +194,7 @@ final class OperationLinker {
         .values()
         .stream()
         .flatMap(List::stream)
-        .filter(exchange -> !exchange.isTaken)
+        .filter(exchange -> !exchange.isAssigned)
         .toList();
   }
 
@@ -213,9 +213,9 @@ final class OperationLinker {
     return exchange -> mention.matcher(exchange.request.text()).find();
   }
 
-  private void take(Exchange exchange, int invocation) {
-    exchange.isTaken = true;
-    users.put(exchange.connection, invocation);
+  private void assign(Exchange exchange, int invocation) {
+    exchange.isAssigned = true;
+    invocationsByConnection.put(exchange.connection, invocation);
     exchange.messages.forEach(index -> operations[index] = history.place(invocation));
   }
 }

@@ -18,7 +18,7 @@ import java.util.function.Function;
  * @param responses how many responses that node sent for the operation
  * @param sent the messages that the node sent to other nodes meanwhile
  * @param read the messages from other nodes that it read meanwhile
- * @param lastHeard the last message from another node that it read before the request
+ * @param lastPeerMessage the last message from another node that it read before the request
  * @param diskCalls its file changes and syncs meanwhile
  * @param unsynced those of its writes and renames that were not durable when it responded
  */
@@ -28,7 +28,7 @@ record OperationTrace(
     int responses,
     List<Message> sent,
     List<Message> read,
-    Optional<Message> lastHeard,
+    Optional<Message> lastPeerMessage,
     List<DiskLog.Call> diskCalls,
     List<DiskLog.Call> unsynced) {
 
@@ -40,21 +40,23 @@ record OperationTrace(
    */
   static Optional<OperationTrace> of(
       int operation, List<Message> messages, MessageLog log, DiskLog disk) {
-    List<Message> own =
+    List<Message> operationMessages =
         messages.stream().filter(each -> Objects.equals(each.operation(), operation)).toList();
     Optional<Message> response =
-        own.reversed().stream().filter(each -> each.to().equals(Message.CLIENT)).findFirst();
+        operationMessages.reversed().stream()
+            .filter(each -> each.to().equals(Message.CLIENT))
+            .findFirst();
     return response.flatMap(answer ->
-        own.stream()
+        operationMessages.stream()
             .filter(each -> each.to().equals(answer.from()))
             .findFirst()
-            .map(request -> of(request, answer, own, messages, log, disk)));
+            .map(request -> of(request, answer, operationMessages, messages, log, disk)));
   }
 
   private static OperationTrace of(
       Message request,
       Message response,
-      List<Message> own,
+      List<Message> operationMessages,
       List<Message> messages,
       MessageLog log,
       DiskLog disk) {
@@ -63,7 +65,7 @@ record OperationTrace(
     long toNanos = response.sentNanos();
     List<Message> sent = new ArrayList<>();
     List<Message> read = new ArrayList<>();
-    Message lastHeard = null;
+    Message lastPeerMessage = null;
     for (Message each : messages) {
       Long readNanos = each.to().equals(node) ? each.readNanos() : null;
       if (!each.connectsNodes()) {
@@ -75,8 +77,8 @@ record OperationTrace(
         read.add(each);
       } else if (readNanos != null
           && readNanos < fromNanos
-          && (lastHeard == null || readNanos >= readNanos(lastHeard))) {
-        lastHeard = each;
+          && (lastPeerMessage == null || readNanos >= readNanos(lastPeerMessage))) {
+        lastPeerMessage = each;
       }
     }
     List<DiskLog.Call> calls =
@@ -86,10 +88,10 @@ record OperationTrace(
     return new OperationTrace(
         request,
         response,
-        (int) own.stream().filter(each -> each.from().equals(node)).count(),
+        (int) operationMessages.stream().filter(each -> each.from().equals(node)).count(),
         sent,
         read,
-        Optional.ofNullable(lastHeard),
+        Optional.ofNullable(lastPeerMessage),
         calls,
         calls.stream()
             .filter(call -> (call.isWrite() || call.isRename()) && !disk.isSyncedBy(call, toNanos))
@@ -131,7 +133,7 @@ record OperationTrace(
                   .formatted(count(sent, "to", Message::to), count(read, "from", Message::from)));
     }
     if (read.isEmpty()) {
-      lastHeard.ifPresent(last ->
+      lastPeerMessage.ifPresent(last ->
           sentences.add(
               "It had last heard from %s, %s before the request."
                   .formatted(last.from(), duration(readNanos(request) - readNanos(last)))));
@@ -153,7 +155,7 @@ record OperationTrace(
   }
 
   private static String files(List<DiskLog.Call> calls) {
-    return ScreenText.listed(calls.stream().map(call -> call.file).distinct().toList());
+    return ScreenText.joinWithAnd(calls.stream().map(call -> call.file).distinct().toList());
   }
 
   private static String count(
@@ -164,7 +166,7 @@ record OperationTrace(
             .formatted(
                 NumberText.count(messages.size(), "message"),
                 preposition,
-                ScreenText.listed(messages.stream().map(peer).distinct().sorted().toList()));
+                ScreenText.joinWithAnd(messages.stream().map(peer).distinct().sorted().toList()));
   }
 
   private static String duration(long nanos) {

@@ -57,7 +57,7 @@ final class PerfettoWriter {
     History history = violation.history();
     for (FaultWindow fault : FaultWindows.of(history).windows()) {
       long endNanos = fault.isStopped() ? fault.stopNanos() : endNanos(history);
-      String name = ScreenText.plain(FaultDescription.what(fault));
+      String name = ScreenText.withPlainSpaces(FaultDescription.describe(fault));
       span(FAULTS, "fault", name, fault.startNanos(), endNanos, fault.detail());
     }
     slice(FAULTS, SENT, "violation", violation.nanos(), violation.finding().claim());
@@ -85,11 +85,12 @@ final class PerfettoWriter {
 
   private void message(Message message) {
     String name = message.type().isEmpty() ? "message" : message.type();
-    String fate = message.fate().isEmpty() ? "" : " (" + message.fate() + ")";
+    String deliveryStatus =
+        message.deliveryNote().isEmpty() ? "" : " (" + message.deliveryNote() + ")";
     slice(
         message.from(),
         SENT,
-        name + " to " + message.to() + fate,
+        name + " to " + message.to() + deliveryStatus,
         message.sentNanos(),
         message.text());
     Long arrivedNanos = message.arrivedNanos();

@@ -12,7 +12,7 @@ import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.simulation.Simulator;
-import dev.faultline.harness.story.NodeStory;
+import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.harness.vary.Candidate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,17 +41,17 @@ record Replay(
     Platform platform,
     long offsetNanos,
     Capture capture,
-    NodeStory nodes) {
+    NodeEventCollector nodes) {
 
   /**
    * Replays a simulated run.
    *
    * @param logs an empty directory, which receives the logs as they were at the violation
-   * @param end abandons the replay when it completes
+   * @param stopSignal abandons the replay when it completes
    * @return empty if the replay was abandoned
    */
   static Optional<Replay> of(
-      Candidate candidate, Violation violation, Path logs, CompletableFuture<?> end)
+      Candidate candidate, Violation violation, Path logs, CompletableFuture<?> stopSignal)
       throws IOException, EnvironmentException {
     try (RunSetup setup = candidate.prepare(Path.of(""))) {
       Simulator simulator = setup.request().simulator().orElseThrow();
@@ -59,11 +59,12 @@ record Replay(
           NemesisEvents.clockIn(violation.history())
               .map(clock -> Duration.between(simulator.epoch(), clock.wallAt(0)).toNanos())
               .orElse(0L);
-      NodeStory nodes = new NodeStory();
+      NodeEventCollector nodes = new NodeEventCollector();
       Map<Path, Long> logSizes = new LinkedHashMap<>();
       Capture capture =
-          new Capture(offsetNanos, violation.nanos(), nodes, () -> measure(logs, logSizes));
-      Optional<SimulatedRun> replayed = SimulatedRun.of(setup.request().with(capture), logs, end);
+          new Capture(offsetNanos, violation.nanos(), nodes, () -> recordLogSizes(logs, logSizes));
+      Optional<SimulatedRun> replayed =
+          SimulatedRun.of(setup.request().with(capture), logs, stopSignal);
       for (Map.Entry<Path, Long> log : logSizes.entrySet()) {
         try (FileChannel file = FileChannel.open(log.getKey(), StandardOpenOption.WRITE)) {
           file.truncate(log.getValue());
@@ -84,10 +85,10 @@ record Replay(
   /**
    * Notes the size of each node's log. Timestamps can be coarse or missing, but sizes are exact.
    */
-  private static void measure(Path logs, Map<Path, Long> sizes) {
+  private static void recordLogSizes(Path logs, Map<Path, Long> sizes) {
     try {
       for (Path node : MoreFiles.listFiles(logs)) {
-        for (Path log : LogFiles.in(node, "*.log")) {
+        for (Path log : LogFiles.list(node, "*.log")) {
           sizes.put(log, Files.size(log));
         }
       }

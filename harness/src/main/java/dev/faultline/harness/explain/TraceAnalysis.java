@@ -141,16 +141,17 @@ final class TraceAnalysis {
 
   private long intervalStart() {
     History history = violation.history();
-    long ofEvidence =
+    long evidenceStartNanos =
         shownOperations(violation).stream()
             .mapToLong(history::timeNanos)
             .min()
             .orElse(violation.nanos() - DEFAULT_INTERVAL_NANOS); // Negative during start-up.
     return operations.values().stream()
         .limit(1)
-        .flatMap(trace -> trace.read().isEmpty() ? trace.lastHeard().stream() : Stream.empty())
+        .flatMap(
+            trace -> trace.read().isEmpty() ? trace.lastPeerMessage().stream() : Stream.empty())
         .mapToLong(Message::sentNanos)
-        .reduce(ofEvidence, Math::min);
+        .reduce(evidenceStartNanos, Math::min);
   }
 
   /** Selects messages in order of importance, and returns them in time order. */
@@ -177,7 +178,7 @@ final class TraceAnalysis {
           .forEach(ranked::add);
     }
     onePer(
-            latestFirst.stream().filter(each -> !each.fate().isEmpty()).toList(),
+            latestFirst.stream().filter(each -> !each.deliveryNote().isEmpty()).toList(),
             TraceAnalysis::link)
         .stream()
         .limit(MAX_FAULTY_DELIVERIES)
@@ -223,8 +224,8 @@ final class TraceAnalysis {
   }
 
   /** Sorts by how often each type occurs in the run, so that heartbeats come last. */
-  private List<Message> rarestFirst(List<Message> some) {
-    return some.stream()
+  private List<Message> rarestFirst(List<Message> candidates) {
+    return candidates.stream()
         .sorted(Comparator.comparingInt(each -> typeCounts.getOrDefault(type(each), 0)))
         .toList();
   }
@@ -282,16 +283,18 @@ final class TraceAnalysis {
     Optional<Integer> impossible = violation.impossibleInvocation().map(violation.history()::place);
     impossible
         .map(operations::get)
-        .ifPresent(trace -> ranked.add(ofSend(trace.response(), "the impossible result")));
+        .ifPresent(trace -> ranked.add(sendStack(trace.response(), "the impossible result")));
     for (DiskLog.PowerLoss powerLoss : powerLosses) {
       for (DiskLog.Loss loss : powerLoss.losses()) {
-        loss.change().ifPresent(call -> ranked.add(ofCall(call, "made a change that was lost")));
+        loss.change()
+            .ifPresent(call -> ranked.add(diskCallStack(call, "made a change that was lost")));
         loss.sync()
-            .ifPresent(call -> ranked.add(ofCall(call, "began a sync that did not succeed")));
+            .ifPresent(
+                call -> ranked.add(diskCallStack(call, "began a sync that did not succeed")));
       }
       mostRelevant(sentAfterLostChange(powerLoss)).stream()
           .limit(1)
-          .forEach(message -> ranked.add(ofSend(message, "a message after the lost change")));
+          .forEach(message -> ranked.add(sendStack(message, "a message after the lost change")));
     }
     operations.forEach((index, trace) -> {
       String when = "while it handled #" + index;
@@ -299,9 +302,11 @@ final class TraceAnalysis {
       Stream.concat(
               latestFirst.stream().filter(call -> !call.isSync()).limit(1),
               latestFirst.stream().filter(DiskLog.Call::isSync).limit(1))
-          .forEach(call -> ranked.add(ofCall(call, "used its disk " + when)));
-      ranked.add(ofSend(trace.response(), "the response to #" + index));
-      trace.sent().stream().limit(1).forEach(each -> ranked.add(ofSend(each, "a message " + when)));
+          .forEach(call -> ranked.add(diskCallStack(call, "used its disk " + when)));
+      ranked.add(sendStack(trace.response(), "the response to #" + index));
+      trace.sent().stream()
+          .limit(1)
+          .forEach(each -> ranked.add(sendStack(each, "a message " + when)));
     });
     Set<List<String>> seen = new LinkedHashSet<>();
     return ranked.stream()
@@ -310,19 +315,19 @@ final class TraceAnalysis {
         .toList();
   }
 
-  private Stack ofSend(Message message, String what) {
+  private Stack sendStack(Message message, String description) {
     String title =
         "%s sent %s%s to %s"
             .formatted(
                 message.from(),
-                what,
+                description,
                 message.type().isEmpty() ? "" : " (" + message.type() + ")",
                 message.connectsNodes() ? message.to() : "the client");
     return new Stack(message.sentNanos(), message.from(), title, frames(log.stack(message)));
   }
 
-  private Stack ofCall(DiskLog.Call call, String what) {
-    String title = "%s %s (%s)".formatted(call.node, what, call.describe());
+  private Stack diskCallStack(DiskLog.Call call, String description) {
+    String title = "%s %s (%s)".formatted(call.node, description, call.describe());
     return new Stack(call.nanos, call.node, title, frames(call.stack));
   }
 

@@ -53,9 +53,9 @@ record CallFaults(List<FaultSpec> kinds) implements Strategy {
     }
     if (hitsCalls) {
       run.setFaults(
-          random.nextInt(ONE_KIND_ONE_IN) == 0 ? List.of(RunDraft.one(kinds, random)) : kinds);
+          random.nextInt(ONE_KIND_ONE_IN) == 0 ? List.of(RunDraft.pickOne(kinds, random)) : kinds);
       run.set(FaultSettings.EVERY, "500ms");
-      run.choose(FaultSettings.FOR, random, "500ms", "1s");
+      run.choose(FaultSettings.FAULT_DURATION, random, "500ms", "1s");
     }
   }
 }

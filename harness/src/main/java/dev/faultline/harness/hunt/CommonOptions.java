@@ -57,7 +57,7 @@ final class CommonOptions implements Strategy {
   static final List<String> ALL_WORKLOADS =
       Stream.concat(WORKLOADS.stream(), Stream.of(REQUESTS)).distinct().toList();
 
-  /** One in this many runs of the bundled server is a {@linkplain #prolong long} one. */
+  /** One in this many runs of the bundled server is a {@linkplain #configureLongRun long} one. */
   private static final int LONG_ONE_IN = 24;
 
   @Override
@@ -72,14 +72,15 @@ final class CommonOptions implements Strategy {
     run.choose(ClusterSettings.ELECTION, random, "200ms", "500ms", "1s", "2s");
     run.setFaults(subset(SearchSpace.FAULTS, random));
     run.choose(FaultSettings.EVERY, random, "1s", "2s", "4s", "8s");
-    run.choose(FaultSettings.FOR, random, "100ms", "500ms", "1s", "3s");
+    run.choose(FaultSettings.FAULT_DURATION, random, "100ms", "500ms", "1s", "3s");
     run.choose(READERS, random, "0", "50", "50", "90");
     run.set(
         ClusterSettings.ARGUMENTS,
-        space.isBundledServer() ? RunDraft.one(space.tunings(), random) : "");
-    run.heartbeats = RunDraft.one(List.of(5, 10, 10, 25), random); // etcd requires at least five.
-    run.keys = RunDraft.one(List.of(1, 4, 4, 12), random);
-    run.set(Workloads.WORKLOAD, RunDraft.one(WORKLOADS, random));
+        space.isBundledServer() ? RunDraft.pickOne(space.tuningArguments(), random) : "");
+    run.heartbeatsPerTimeout =
+        RunDraft.pickOne(List.of(5, 10, 10, 25), random); // etcd requires at least five.
+    run.concurrentKeys = RunDraft.pickOne(List.of(1, 4, 4, 12), random);
+    run.set(Workloads.WORKLOAD, RunDraft.pickOne(WORKLOADS, random));
     if (space.workloads().containsKey(REQUESTS)
         && run.random(REQUESTS).nextInt(REQUESTS_ONE_IN) == 0) {
       run.set(Workloads.WORKLOAD, REQUESTS);
@@ -87,7 +88,7 @@ final class CommonOptions implements Strategy {
     if (!space.isBundledServer()) {
       focusOnCrashes(run, random);
     } else if (random.nextInt(LONG_ONE_IN) == 0) {
-      prolong(run);
+      configureLongRun(run);
     }
     // Some clients wait until the server times out, and so receive its error.
     run.choose(LoadSettings.TIMEOUT, random, "1s", "1s", "1s", "10s");
@@ -100,14 +101,14 @@ final class CommonOptions implements Strategy {
    * crash resets them. Heartbeats are slow, since they would otherwise dominate the cost of such a
    * run.
    */
-  private static void prolong(RunDraft run) {
+  private static void configureLongRun(RunDraft run) {
     run.isLong = true;
     run.set(LoadSettings.DURATION, "5m");
     run.set(LoadSettings.RATE, "100");
     run.set(ClusterSettings.ELECTION, "2s");
     run.setFaults(specs(PARTITION, PAUSE, SLOW));
     run.set(FaultSettings.EVERY, "30s");
-    run.set(FaultSettings.FOR, "3s");
+    run.set(FaultSettings.FAULT_DURATION, "3s");
     run.set(SimulatorFaultOptions.WITHOUT, "flicker,outage,decay");
   }
 
@@ -123,7 +124,7 @@ final class CommonOptions implements Strategy {
     run.choose(LoadSettings.DURATION, random, "10s", "20s");
     run.choose(OPS_PER_KEY, random, "10", "20", "150");
     run.choose(FaultSettings.EVERY, random, "1s", "2s", "4s");
-    run.choose(FaultSettings.FOR, random, "1s", "2s");
+    run.choose(FaultSettings.FAULT_DURATION, random, "1s", "2s");
     run.chooseFaults(random, specs(KILL), specs(KILL), specs(KILL, PAUSE), specs(KILL, PARTITION));
     // Often off, because a wrong progress notification to a watcher would mask other bugs.
     run.choose(PROGRESS_REQUESTS, run.random("leases"), "yes", "no", "no");
@@ -139,6 +140,6 @@ final class CommonOptions implements Strategy {
         chosen.add(candidate);
       }
     }
-    return chosen.isEmpty() ? List.of(RunDraft.one(all, random)) : chosen;
+    return chosen.isEmpty() ? List.of(RunDraft.pickOne(all, random)) : chosen;
   }
 }

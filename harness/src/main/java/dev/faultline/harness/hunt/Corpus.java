@@ -3,8 +3,8 @@ package dev.faultline.harness.hunt;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.OptBoolean;
-import dev.faultline.checkers.assertions.AssertionsChecker.Nearest;
-import dev.faultline.checkers.assertions.Nearness;
+import dev.faultline.checkers.assertions.AssertionsChecker.BestGuidance;
+import dev.faultline.checkers.assertions.GuidanceValue;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
@@ -33,9 +33,9 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  * Later runs replay a lead up to that point and then diverge, which makes rare states common.
  *
  * <p>When runs execute in parallel, a run branches only from leads that are at least {@value
- * #BEHIND} runs older, so that it does not depend on the number of threads. It also branches only
- * from leads in its own block of {@value #BLOCK} runs, so that blocks can run on different
- * machines. Not thread-safe.
+ * #MAX_LAG_RUNS} runs older, so that it does not depend on the number of threads. It also branches
+ * only from leads in its own block of {@value #BLOCK_SIZE} runs, so that blocks can run on
+ * different machines. Not thread-safe.
  */
 public final class Corpus {
 
@@ -43,16 +43,16 @@ public final class Corpus {
    * The number of runs in a block. Larger blocks explore deeper; smaller ones are distributed more
    * evenly over shards.
    */
-  public static final int BLOCK = 512;
+  public static final int BLOCK_SIZE = 512;
 
   /** The maximum number of runs by which the hunt may get ahead of its slowest run. */
-  static final int BEHIND = 64;
+  static final int MAX_LAG_RUNS = 64;
 
   /**
    * The number of runs for which a lead remains eligible. Once no new coverage is found, all runs
    * start from new seeds.
    */
-  private static final int FOLLOWED = 256;
+  private static final int ENTRY_LIFETIME_RUNS = 256;
 
   /**
    * A run that reached new coverage.
@@ -61,7 +61,7 @@ public final class Corpus {
    * @param options its options in addition to the common ones
    * @param atMillis the simulated time at which it reached the new coverage
    */
-  record Lead(
+  record CorpusEntry(
       @JsonProperty("run") long number,
       @JsonDeserialize(as = LinkedHashMap.class) SequencedMap<ScenarioKey<?>, String> options,
       long atMillis) {}
@@ -69,10 +69,10 @@ public final class Corpus {
   private final SortedSet<String> reached;
 
   /** For each numeric assertion, the closest that any run came to its target. */
-  private final SortedMap<String, Nearness> nearest;
+  private final SortedMap<String, GuidanceValue> nearest;
 
   /** The leads from which later runs may branch, oldest first. */
-  private final Deque<Lead> leads;
+  private final Deque<CorpusEntry> leads;
 
   /** Creates an empty corpus. */
   public Corpus() {
@@ -87,26 +87,26 @@ public final class Corpus {
       @JsonProperty(value = "reached", isRequired = OptBoolean.FALSE)
           @Nullable Collection<String> reached,
       @JsonProperty(value = "leadsNearest", isRequired = OptBoolean.FALSE)
-          @Nullable Map<String, Nearness> nearest,
+          @Nullable Map<String, GuidanceValue> nearest,
       @JsonProperty(value = "leads", isRequired = OptBoolean.FALSE)
-          @Nullable Collection<Lead> leads) {
+          @Nullable Collection<CorpusEntry> leads) {
     this.reached = reached == null ? new TreeSet<>() : new TreeSet<>(reached);
     this.nearest = nearest == null ? new TreeMap<>() : new TreeMap<>(nearest);
     this.leads = leads == null ? new ArrayDeque<>() : new ArrayDeque<>(leads);
   }
 
   /**
-   * Returns the number of the next run that shard {@code part} executes after run {@code number}.
+   * Returns the number of the next run that shard {@code shard} executes after run {@code number}.
    * Pass 0 to get its first run.
    */
-  public static long next(long number, Shard part) {
-    long block = number / BLOCK;
-    long others = Math.floorMod(part.number() - 1 - block, part.of());
-    return others == 0 ? number + 1 : (block + others) * BLOCK + 1;
+  public static long next(long number, Shard shard) {
+    long block = number / BLOCK_SIZE;
+    long blocksToSkip = Math.floorMod(shard.number() - 1 - block, shard.of());
+    return blocksToSkip == 0 ? number + 1 : (block + blocksToSkip) * BLOCK_SIZE + 1;
   }
 
   private static long block(long number) {
-    return (number - 1) / BLOCK;
+    return (number - 1) / BLOCK_SIZE;
   }
 
   /**
@@ -121,27 +121,27 @@ public final class Corpus {
       leads.clear();
     }
     long latestNanos = -1;
-    for (Map.Entry<String, Long> combination : run.run().combinations().entrySet()) {
+    for (Map.Entry<String, Long> combination : run.run().coveragePairs().entrySet()) {
       if (reached.add(combination.getKey())) {
         latestNanos = Math.max(latestNanos, combination.getValue());
       }
     }
-    for (Map.Entry<String, Nearest> entry : run.run().nearest().entrySet()) {
-      Nearness now = entry.getValue().nearness();
-      Nearness before = nearest.get(entry.getKey());
+    for (Map.Entry<String, BestGuidance> entry : run.run().closestApproaches().entrySet()) {
+      GuidanceValue now = entry.getValue().nearness();
+      GuidanceValue before = nearest.get(entry.getKey());
       if (before == null || before.compareTo(now) < 0) {
         nearest.put(entry.getKey(), now);
         latestNanos = Math.max(latestNanos, entry.getValue().atNanos());
       }
     }
     if (latestNanos >= 0) {
-      leads.add(new Lead(run.number(), run.drawn(), latestNanos / 1_000_000 + 1));
+      leads.add(new CorpusEntry(run.number(), run.generatedOptions(), latestNanos / 1_000_000 + 1));
     }
-    leads.removeIf(lead -> isOver(lead, run.number() + 1));
+    leads.removeIf(corpusEntry -> isExpired(corpusEntry, run.number() + 1));
   }
 
-  private static boolean isOver(Lead lead, long number) {
-    return lead.number() < number - BEHIND - FOLLOWED;
+  private static boolean isExpired(CorpusEntry corpusEntry, long number) {
+    return corpusEntry.number() < number - MAX_LAG_RUNS - ENTRY_LIFETIME_RUNS;
   }
 
   /**
@@ -150,25 +150,25 @@ public final class Corpus {
    *
    * @param number the run's number
    * @param seed the run's seed
-   * @param behind the minimum age of the lead, in runs
+   * @param minAge the minimum age of the lead, in runs
    */
-  Optional<SequencedMap<ScenarioKey<?>, String>> follow(long number, Seed seed, int behind) {
-    List<Lead> old =
+  Optional<SequencedMap<ScenarioKey<?>, String>> chooseBranch(long number, Seed seed, int minAge) {
+    List<CorpusEntry> eligible =
         leads.stream()
-            .filter(lead ->
-                lead.number() <= number - behind
-                    && !isOver(lead, number)
-                    && block(lead.number()) == block(number))
+            .filter(corpusEntry ->
+                corpusEntry.number() <= number - minAge
+                    && !isExpired(corpusEntry, number)
+                    && block(corpusEntry.number()) == block(number))
             .toList();
     RandomGenerator random = seed.fork("lead").random();
-    if (old.isEmpty() || random.nextBoolean()) {
+    if (eligible.isEmpty() || random.nextBoolean()) {
       return Optional.empty();
     }
-    Lead lead = old.get(random.nextInt(old.size()));
-    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(lead.options());
+    CorpusEntry corpusEntry = eligible.get(random.nextInt(eligible.size()));
+    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(corpusEntry.options());
     options.merge(
         SimulatorFaultOptions.BRANCH,
-        new Branch(Duration.ofMillis(lead.atMillis()), seed).toString(),
+        new Branch(Duration.ofMillis(corpusEntry.atMillis()), seed).toString(),
         (before, next) -> before + "," + next);
     return Optional.of(options);
   }
@@ -184,13 +184,13 @@ public final class Corpus {
    * target.
    */
   @JsonProperty("leadsNearest")
-  SortedMap<String, Nearness> nearest() {
+  SortedMap<String, GuidanceValue> nearest() {
     return Collections.unmodifiableSortedMap(nearest);
   }
 
   /** Returns the leads from which later runs may still branch, oldest first. */
   @JsonProperty("leads")
-  Collection<Lead> open() {
+  Collection<CorpusEntry> activeEntries() {
     return Collections.unmodifiableCollection(leads);
   }
 }

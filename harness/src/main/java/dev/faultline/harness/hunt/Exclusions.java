@@ -43,7 +43,7 @@ record Exclusions(List<String> names) implements Strategy {
     names.forEach(name -> validate(name, space));
     Map<String, Set<String>> workloads = Maps.filterKeys(space.workloads(), this::permits);
     Map<FaultKind, List<FaultSpec>> faults =
-        Maps.filterKeys(space.faults(), kind -> permits(kind.word()));
+        Maps.filterKeys(space.faults(), kind -> permits(kind.label()));
     if (workloads.isEmpty()) {
       throw new UserError(OPTION, "no workload is left for the hunt; exclude fewer");
     }
@@ -53,19 +53,19 @@ record Exclusions(List<String> names) implements Strategy {
     return new SearchSpace(
         space.given(),
         faults,
-        space.lacksFaults(),
+        space.faultsDisabled(),
         space.diskFaults().stream().filter(this::permitsFault).toList(),
-        space.tunings(),
+        space.tuningArguments(),
         space.arguments(),
         space.variants(),
         space.maintenance().stream().filter(this::permitsFault).toList(),
         space.isLinuxProgram(),
-        space.changesMembers() && permits(MEMBER.word()),
+        space.changesMembers() && permits(MEMBER.label()),
         workloads);
   }
 
   private boolean permitsFault(FaultSpec fault) {
-    return permits(fault.toString()) && permits(fault.kind().word());
+    return permits(fault.toString()) && permits(fault.kind().label());
   }
 
   private boolean permits(String name) {
@@ -78,17 +78,18 @@ record Exclusions(List<String> names) implements Strategy {
     if (name.contains(":") && known.contains(workload)) {
       Scenario scenario = Scenario.resolve(space.given().with(Workloads.WORKLOAD, workload));
       known.clear();
-      RunSetup.askWorkload(scenario, Workload::functions)
+      RunSetup.queryWorkload(scenario, Workload::functions)
           .forEach(operation -> known.add(workload + ":" + operation));
     } else {
-      space.faults().keySet().forEach(kind -> known.add(kind.word()));
+      space.faults().keySet().forEach(kind -> known.add(kind.label()));
       Stream.of(space.diskFaults(), space.maintenance(), specs(DISK, MEMBER))
           .flatMap(List::stream)
           .forEach(fault -> known.add(fault.toString()));
     }
     if (!known.contains(name)) {
       throw new UserError(
-          OPTION, "this hunt would not choose '" + name + "'" + NearestName.choice(name, known));
+          OPTION,
+          "this hunt would not choose '" + name + "'" + NearestName.hintWithChoices(name, known));
     }
   }
 
@@ -96,7 +97,8 @@ record Exclusions(List<String> names) implements Strategy {
   public void apply(RunDraft run) {
     Set<String> usable = run.space().workloads().keySet();
     if (!usable.contains(run.get(Workloads.WORKLOAD).orElse(""))) {
-      run.replace(Workloads.WORKLOAD, RunDraft.one(List.copyOf(usable), run.random("exclusions")));
+      run.replace(
+          Workloads.WORKLOAD, RunDraft.pickOne(List.copyOf(usable), run.random("exclusions")));
     }
     String prefix = run.get(Workloads.WORKLOAD).orElseThrow() + ":";
     run.set(

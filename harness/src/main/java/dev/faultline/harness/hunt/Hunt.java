@@ -8,11 +8,11 @@ import dev.faultline.harness.confirm.Confirmation;
 import dev.faultline.harness.confirm.NearbyRuns;
 import dev.faultline.harness.run.BuildFingerprint;
 import dev.faultline.harness.run.IgnoredOptions;
-import dev.faultline.harness.run.KeptRun;
 import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.run.StorableRun;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -48,9 +48,9 @@ public final class Hunt {
    * programs could receive varying input from the host machine, and seeds would then not reproduce
    * runs.
    */
-  private static final int REPEATED_ONE_IN = 100;
+  private static final int DETERMINISM_CHECK_INTERVAL = 100;
 
-  private static final int REPEATED_FIRST = 10;
+  private static final int FIRST_DETERMINISM_CHECK = 10;
 
   /** The number of variations of a finding that are run on each version for a comparison. */
   private static final int BASELINE_RUNS = 10;
@@ -70,7 +70,7 @@ public final class Hunt {
   public record Limits(Duration time, long runs, boolean untilFound) {
 
     /** An effectively unlimited duration, for a hunt that ends on another condition. */
-    public static final Duration AS_LONG_AS_IT_TAKES = Duration.ofDays(365);
+    public static final Duration UNLIMITED = Duration.ofDays(365);
   }
 
   /** Receives finished runs in order of their numbers. */
@@ -80,10 +80,10 @@ public final class Hunt {
      * Called for each finished run. An exception, such as a failure to store the run, ends the
      * hunt.
      */
-    void ended(HuntedRun run) throws IOException;
+    void runEnded(HuntedRun run) throws IOException;
   }
 
-  private final GivenOptions given;
+  private final GivenOptions commonOptions;
   private final ScenarioGenerator generator;
   private final Set<String> accepted;
   private final Seed seed;
@@ -92,25 +92,25 @@ public final class Hunt {
   private final RunSeries series = new RunSeries();
 
   /** Completes when the hunt ends, which abandons the runs in progress. */
-  private final CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Void> stopSignal = new CompletableFuture<>();
 
-  private final Set<String> compared = new HashSet<>();
+  private final Set<String> comparedKinds = new HashSet<>();
 
   /** The kinds that runs of unmodified servers were reported under. Those runs never overlap. */
-  private final Set<FindingKind> reported = new HashSet<>();
+  private final Set<FindingKind> reportedKinds = new HashSet<>();
 
-  private @Nullable Keeping keeping;
+  private @Nullable StorageOptions storage;
   private SiteCoverage sites = new SiteCoverage();
-  private boolean found;
+  private boolean hasFoundViolation;
 
   /**
    * Creates a hunt.
    *
-   * @param given the options common to all runs
-   * @throws UserError if {@code given} is invalid
+   * @param commonOptions the options common to all runs
+   * @throws UserError if {@code commonOptions} is invalid
    */
-  public Hunt(GivenOptions given, Seed seed, Limits limits, Listener listener) {
-    this(given, List.of(), Set.of(), seed, limits, listener);
+  public Hunt(GivenOptions commonOptions, Seed seed, Limits limits, Listener listener) {
+    this(commonOptions, List.of(), Set.of(), seed, limits, listener);
   }
 
   /**
@@ -118,17 +118,17 @@ public final class Hunt {
    *
    * @param excluded the values of {@code --exclude}; see {@link Exclusions}
    * @param accepted the identifiers of findings that are counted, but not reported
-   * @throws UserError if {@code given} or {@code excluded} is invalid
+   * @throws UserError if {@code commonOptions} or {@code excluded} is invalid
    */
   public Hunt(
-      GivenOptions given,
+      GivenOptions commonOptions,
       List<String> excluded,
       Set<String> accepted,
       Seed seed,
       Limits limits,
       Listener listener) {
-    this.given = given;
-    this.generator = ScenarioGenerator.of(given, excluded);
+    this.commonOptions = commonOptions;
+    this.generator = ScenarioGenerator.of(commonOptions, excluded);
     this.accepted = accepted;
     this.seed = seed;
     this.limits = limits;
@@ -138,30 +138,30 @@ public final class Hunt {
   /**
    * Configures how runs of unmodified servers that have findings are stored.
    *
-   * @param runs the directory in which they are stored
-   * @param again maps a run's number and options to the commands that reproduce it
-   * @param beside a baseline version of the system, with which the first run of each kind of
+   * @param runsDirectory the directory in which they are stored
+   * @param reproduceCommands maps a run's number and options to the commands that reproduce it
+   * @param baseline a baseline version of the system, with which the first run of each kind of
    *     finding is repeated
-   * @param compared the kinds of findings that have already been compared with the baseline
+   * @param comparedKinds the kinds of findings that have already been compared with the baseline
    */
-  public record Keeping(
-      Path runs,
-      BiFunction<Long, SequencedMap<ScenarioKey<?>, String>, List<String>> again,
-      Optional<String> beside,
-      Set<String> compared) {}
+  public record StorageOptions(
+      Path runsDirectory,
+      BiFunction<Long, SequencedMap<ScenarioKey<?>, String>, List<String>> reproduceCommands,
+      Optional<String> baseline,
+      Set<String> comparedKinds) {}
 
   /** Returns whether the system file allows no faults and the user has not specified any either. */
   public boolean lacksFaults() {
-    return generator.space().lacksFaults();
+    return generator.space().faultsDisabled();
   }
 
   /**
    * Enables storing runs of unmodified servers. Other runs are not stored, because they are quick
    * to repeat.
    */
-  public void keep(Keeping how) {
-    keeping = how;
-    compared.addAll(how.compared());
+  public void enableStorage(StorageOptions storageOptions) {
+    storage = storageOptions;
+    comparedKinds.addAll(storageOptions.comparedKinds());
   }
 
   /** Makes this hunt aim at the sites of {@code coverage}, and add those of its runs to it. */
@@ -172,19 +172,19 @@ public final class Hunt {
   /** Repeats a run from an earlier hunt, as run number 0. Returns empty if the hunt has ended. */
   Optional<HuntedRun> repeat(SequencedMap<ScenarioKey<?>, String> options)
       throws IOException, EnvironmentException {
-    if (series.isInterrupted() || end.isDone()) {
+    if (series.isInterrupted() || stopSignal.isDone()) {
       return Optional.empty();
     }
-    Optional<HuntedRun> made = make(0, options, GivenOptions.NONE);
-    if (made.isPresent()) {
-      report(made.get());
+    Optional<HuntedRun> result = executeRun(0, options, GivenOptions.NONE);
+    if (result.isPresent()) {
+      report(result.get());
     }
-    return made;
+    return result;
   }
 
   /** Executes the whole hunt from its first run; see {@link #run(int, Shard, long, Corpus)}. */
   public void run(int threads) throws IOException, EnvironmentException {
-    run(threads, Shard.WHOLE, 0, new Corpus());
+    run(threads, Shard.UNSHARDED, 0, new Corpus());
   }
 
   /**
@@ -192,14 +192,15 @@ public final class Hunt {
    * get far ahead of the slowest one, because their results stay in memory until it finishes, and
    * later runs may branch from it.
    *
-   * @param part the shard of the hunt's runs to execute here
-   * @param done the number of the last run of this shard that was already executed; 0 if none was
-   * @param leads the corpus of runs to branch from; updated by this method
+   * @param shard the shard of the hunt's runs to execute here
+   * @param lastCompleted the number of the last run of this shard that was already executed; 0 if
+   *     none was
+   * @param corpus the corpus of runs to branch from; updated by this method
    * @throws UserError if the options conflict
    */
-  public void run(int threads, Shard part, long done, Corpus leads)
+  public void run(int threads, Shard shard, long lastCompleted, Corpus corpus)
       throws IOException, EnvironmentException {
-    run(threads, part, done, limits.runs(), leads);
+    run(threads, shard, lastCompleted, limits.runs(), corpus);
   }
 
   /**
@@ -208,13 +209,13 @@ public final class Hunt {
    */
   public void replaceInconclusiveRuns(HuntFile hunt) throws IOException, EnvironmentException {
     HuntRecord record = hunt.record();
-    while (hunt.part().whole()
-        && !end.isDone()
+    while (hunt.shard().unsharded()
+        && !stopSignal.isDone()
         && record.findings().isEmpty()
-        && record.evidenceGap(given).isPresent()
+        && record.evidenceGap(commonOptions).isPresent()
         && record.totals().last() - limits.runs() < MAX_REPLACEMENTS) {
-      long done = record.totals().last();
-      run(1, Shard.WHOLE, done, done + 1, hunt.leads());
+      long lastCompleted = record.totals().last();
+      run(1, Shard.UNSHARDED, lastCompleted, lastCompleted + 1, hunt.corpus());
     }
   }
 
@@ -227,7 +228,7 @@ public final class Hunt {
     int number = 1;
     do {
       try (RunSetup setup = RunSetup.of(scenario(number++))) {
-        ignored.add(given.with(ClusterSettings.CLUSTER, "simulated"), setup.request());
+        ignored.add(commonOptions.with(ClusterSettings.CLUSTER, "simulated"), setup.request());
       }
     } while (!ignored.isEmpty() && number <= OPTION_SAMPLES);
     return ignored.check();
@@ -235,7 +236,8 @@ public final class Hunt {
 
   private Scenario scenario(int number) {
     return Scenario.resolve(
-        given.overlaidWith(GivenOptions.ofOptions(generator.draw(seed.fork("run " + number)))));
+        commonOptions.overlaidWith(
+            GivenOptions.ofOptions(generator.generate(seed.fork("run " + number)))));
   }
 
   /** Returns a checksum of the build and of the options, which may come from files. */
@@ -246,42 +248,48 @@ public final class Hunt {
         .toString();
   }
 
-  private void run(int threads, Shard part, long done, long last, Corpus leads)
+  private void run(int threads, Shard shard, long lastCompleted, long last, Corpus corpus)
       throws IOException, EnvironmentException {
     // Unmodified servers need the JVM to themselves, so their runs never overlap, and each is
     // planned after the previous one has finished.
-    boolean alone = RunSetup.askSimulator(Scenario.resolve(given), Simulator::runsPrograms);
-    int behind = alone ? 1 : Corpus.BEHIND;
-    List<ScenarioKey<?>> ignored = IgnoredOptions.unusedSettings(Scenario.resolve(given));
+    boolean isSequential =
+        RunSetup.querySimulator(Scenario.resolve(commonOptions), Simulator::runsPrograms);
+    int maxLag = isSequential ? 1 : Corpus.MAX_LAG_RUNS;
+    List<ScenarioKey<?>> ignored = IgnoredOptions.unusedSettings(Scenario.resolve(commonOptions));
     SiteSearch siteSearch = SiteSearch.of(generator.space());
-    end.completeOnTimeout(null, limits.time().toNanos(), TimeUnit.NANOSECONDS);
-    series.make(
+    stopSignal.completeOnTimeout(null, limits.time().toNanos(), TimeUnit.NANOSECONDS);
+    series.executeAll(
         threads,
-        behind,
+        maxLag,
         new RunSeries.Plan<HuntedRun>() {
-          private long next = Corpus.next(done, part);
+          private long next = Corpus.next(lastCompleted, shard);
 
           @Override
           public Optional<Callable<Optional<HuntedRun>>> next() {
             long number = next;
-            if (number > last || end.isDone()) {
+            if (number > last || stopSignal.isDone()) {
               return Optional.empty();
             }
-            next = Corpus.next(number, part);
+            next = Corpus.next(number, shard);
             Seed runSeed = seed.fork("run " + number);
-            Optional<SequencedMap<ScenarioKey<?>, String>> lead =
-                leads
-                    .follow(number, runSeed, behind)
-                    .or(() -> siteSearch.aim(number, runSeed, sites));
+            Optional<SequencedMap<ScenarioKey<?>, String>> guidedOptions =
+                corpus
+                    .chooseBranch(number, runSeed, maxLag)
+                    .or(() -> siteSearch.targetedOptions(number, runSeed, sites));
             return Optional.of(() ->
-                end.isDone()
+                stopSignal.isDone()
                     ? Optional.empty()
-                    : make(number, lead.isPresent() ? lead.get() : draw(runSeed, ignored), given));
+                    : executeRun(
+                        number,
+                        guidedOptions.isPresent()
+                            ? guidedOptions.get()
+                            : generateOptions(runSeed, ignored),
+                        commonOptions));
           }
 
           @Override
-          public void take(HuntedRun run) throws IOException {
-            leads.add(run);
+          public void accept(HuntedRun run) throws IOException {
+            corpus.add(run);
             sites.add(run);
             report(run);
           }
@@ -289,15 +297,16 @@ public final class Hunt {
   }
 
   /** Omits the {@code ignored} keys, about which the command that reproduces a run would warn. */
-  private SequencedMap<ScenarioKey<?>, String> draw(Seed runSeed, List<ScenarioKey<?>> ignored) {
-    SequencedMap<ScenarioKey<?>, String> options = generator.draw(runSeed);
+  private SequencedMap<ScenarioKey<?>, String> generateOptions(
+      Seed runSeed, List<ScenarioKey<?>> ignored) {
+    SequencedMap<ScenarioKey<?>, String> options = generator.generate(runSeed);
     ignored.forEach(options::remove);
     return options;
   }
 
   /** Returns whether the hunt has reached its time limit or was stopped. */
   public boolean isOutOfTime() {
-    return end.isDone();
+    return stopSignal.isDone();
   }
 
   /**
@@ -305,46 +314,52 @@ public final class Hunt {
    */
   public void stop() {
     series.interrupt();
-    end.complete(null);
+    stopSignal.complete(null);
   }
 
   /** Executes one run; returns empty if it was abandoned. */
-  private Optional<HuntedRun> make(
+  private Optional<HuntedRun> executeRun(
       long number, SequencedMap<ScenarioKey<?>, String> options, GivenOptions common)
       throws IOException, EnvironmentException {
     Scenario scenario = Scenario.resolve(common.overlaidWith(GivenOptions.ofOptions(options)));
-    Keeping how = keeping;
-    try (RunSetup preparation =
-        how == null
+    StorageOptions storageOptions = storage;
+    try (RunSetup setup =
+        storageOptions == null
             ? RunSetup.of(scenario)
-            : RunSetup.of(scenario, how.runs(), how.again().apply(number, options))) {
-      RunRequest request = preparation.request();
+            : RunSetup.of(
+                scenario,
+                storageOptions.runsDirectory(),
+                storageOptions.reproduceCommands().apply(number, options))) {
+      RunRequest request = setup.request();
       if (!request.simulatesPrograms()) {
-        return make(number, options, () -> SimulatedRun.of(request, end), false)
+        return executeRun(number, options, () -> SimulatedRun.of(request, stopSignal), false)
             .map(run -> classify(run, request));
       }
-      KeptRun kept = how == null ? null : new KeptRun(request);
-      Optional<HuntedRun> made =
-          make(
+      StorableRun stored = storageOptions == null ? null : new StorableRun(request);
+      Optional<HuntedRun> result =
+          executeRun(
               number,
               options,
               () ->
-                  kept == null
-                      ? SimulatedRun.of(request, end)
-                      : kept.carryOut(end, run -> !triage(run, request).isAccepted()),
+                  stored == null
+                      ? SimulatedRun.of(request, stopSignal)
+                      : stored.execute(stopSignal, run -> !triage(run, request).isAccepted()),
               true);
-      if (made.isEmpty()) {
-        return made;
+      if (result.isEmpty()) {
+        return result;
       }
-      HuntedRun run = classify(made.get(), request);
-      run = run.with(run.exercised(), run.triage().preferringNew(reported));
-      run.triage().open().ifPresent(violation -> reported.add(violation.kind()));
-      if (number % REPEATED_ONE_IN == REPEATED_FIRST) {
-        Optional<HuntedRun> again = makeAfresh(number, options, common);
-        run = again.isPresent() ? run.comparedWith(again.get().run()) : run;
+      HuntedRun run = classify(result.get(), request);
+      run = run.with(run.exercised(), run.triage().preferringNew(reportedKinds));
+      run.triage().firstUnaccepted().ifPresent(violation -> reportedKinds.add(violation.kind()));
+      if (number % DETERMINISM_CHECK_INTERVAL == FIRST_DETERMINISM_CHECK) {
+        Optional<HuntedRun> rerun = executeWithNewDriver(number, options, common);
+        run = rerun.isPresent() ? run.withDeterminismCheck(rerun.get().run()) : run;
       }
       return Optional.of(
-          kept == null ? run : run.keptIn(kept.directory(), compare(run, request, common, kept)));
+          stored == null
+              ? run
+              : run.storedIn(
+                  stored.directory(), compareWithBaseline(run, request, common, stored)));
     }
   }
 
@@ -353,8 +368,8 @@ public final class Hunt {
         generator
             .space()
             .variants()
-            .in(run.drawn(), request.scenario().cluster().options().arguments());
-    return run.with(Exercised.by(request, variants), triage(run.run(), request));
+            .variantsIn(run.generatedOptions(), request.scenario().cluster().options().arguments());
+    return run.with(ExercisedCounts.ofRun(request, variants), triage(run.run(), request));
   }
 
   private Triage triage(SimulatedRun run, RunRequest request) {
@@ -366,7 +381,7 @@ public final class Hunt {
     Optional<SimulatedRun> execute() throws IOException, EnvironmentException;
   }
 
-  private static Optional<HuntedRun> make(
+  private static Optional<HuntedRun> executeRun(
       long number, SequencedMap<ScenarioKey<?>, String> options, RunTask task, boolean isUnmodified)
       throws IOException, EnvironmentException {
     try {
@@ -374,35 +389,36 @@ public final class Hunt {
     } catch (Simulator.HangException e) {
       throw e;
     } catch (EnvironmentException e) {
-      return Optional.of(HuntedRun.neverReady(number, options, e, isUnmodified));
+      return Optional.of(HuntedRun.failedToStart(number, options, e, isUnmodified));
     }
   }
 
   /**
    * Repeats the first run with each kind of violation on the baseline version, and variations of it
    * if the same seed does not fail there. Returns a sentence that describes the outcome, which is
-   * also added to {@code kept}; empty if the run was not repeated.
+   * also added to {@code stored}; empty if the run was not repeated.
    */
-  private Optional<String> compare(
-      HuntedRun run, RunRequest request, GivenOptions common, KeptRun kept)
+  private Optional<String> compareWithBaseline(
+      HuntedRun run, RunRequest request, GivenOptions common, StorableRun stored)
       throws IOException, EnvironmentException {
-    Optional<String> beside = Objects.requireNonNull(keeping).beside();
-    if (beside.isEmpty() || !run.hasOpenViolation() || !compared.add(run.kind())) {
+    Optional<String> baseline = Objects.requireNonNull(storage).baseline();
+    if (baseline.isEmpty() || !run.hasUnacceptedViolation() || !comparedKinds.add(run.kind())) {
       return Optional.empty();
     }
-    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run.drawn());
-    options.put(ClusterSettings.SYSTEM, beside.get());
+    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run.generatedOptions());
+    options.put(ClusterSettings.SYSTEM, baseline.get());
     options.put(ClusterSettings.PROGRAM, ""); // --program names the hunted build.
-    Optional<HuntedRun> sameSeed = makeAfresh(run.number(), options, common);
+    Optional<HuntedRun> sameSeed = executeWithNewDriver(run.number(), options, common);
     if (sameSeed.isEmpty()) {
       return Optional.empty();
     }
-    String remark = "not a regression: " + beside.get() + " has the same violation with this seed";
+    String remark =
+        "not a regression: " + baseline.get() + " has the same violation with this seed";
     if (!FindingKind.allIn(sameSeed.get().run().results())
         .contains(FindingKind.parse(run.kind()))) {
-      remark = compareVariations(run, request, common, beside.get());
+      remark = compareVariations(run, request, common, baseline.get());
     }
-    kept.note("beside", remark);
+    stored.addNote("beside", remark);
     return Optional.of(remark);
   }
 
@@ -410,10 +426,10 @@ public final class Hunt {
   private String compareVariations(
       HuntedRun run, RunRequest request, GivenOptions common, String baseline)
       throws IOException, EnvironmentException {
-    GivenOptions hunted = common.overlaidWith(GivenOptions.ofOptions(run.drawn()));
+    GivenOptions hunted = common.overlaidWith(GivenOptions.ofOptions(run.generatedOptions()));
     NearbyRuns nearby = new NearbyRuns(request.scenario(), request.plan());
     try {
-      return new Confirmation(FindingKind.parse(run.kind()), nearby, Optional.empty(), end)
+      return new Confirmation(FindingKind.parse(run.kind()), nearby, Optional.empty(), stopSignal)
           .compare(
               Optional.of(hunted),
               hunted.with(ClusterSettings.SYSTEM, baseline).without(ClusterSettings.PROGRAM),
@@ -431,12 +447,12 @@ public final class Hunt {
    * Executes a run of unmodified servers without storing it. It gets a new driver, as it would in
    * another process, because a driver may carry state over from an earlier run.
    */
-  private Optional<HuntedRun> makeAfresh(
+  private Optional<HuntedRun> executeWithNewDriver(
       long number, SequencedMap<ScenarioKey<?>, String> options, GivenOptions common)
       throws IOException, EnvironmentException {
     Scenario scenario = Scenario.resolve(common.overlaidWith(GivenOptions.ofOptions(options)));
-    try (RunSetup preparation = RunSetup.of(scenario)) {
-      return make(number, options, () -> SimulatedRun.of(preparation.request(), end), true);
+    try (RunSetup setup = RunSetup.of(scenario)) {
+      return executeRun(number, options, () -> SimulatedRun.of(setup.request(), stopSignal), true);
     }
   }
 
@@ -445,11 +461,11 @@ public final class Hunt {
    * started only because threads were idle.
    */
   private void report(HuntedRun run) throws IOException {
-    if (!found) {
-      listener.ended(run);
+    if (!hasFoundViolation) {
+      listener.runEnded(run);
     }
-    if (limits.untilFound() && run.hasOpenViolation()) {
-      found = true;
+    if (limits.untilFound() && run.hasUnacceptedViolation()) {
+      hasFoundViolation = true;
       stop();
     }
   }

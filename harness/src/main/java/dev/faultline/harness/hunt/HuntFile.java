@@ -33,20 +33,20 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  * @param scenario the scenario file common to all runs, if any
  * @param options the options common to all runs
  * @param excluded the workloads, operations and faults that the hunt does not choose
- * @param part the shard of the runs that is executed here
+ * @param shard the shard of the runs that is executed here
  * @param record the results so far
- * @param leads the corpus of runs from which later runs may branch
+ * @param corpus the corpus of runs from which later runs may branch
  */
 public record HuntFile(
     Seed seed,
     Optional<Path> scenario,
     SequencedMap<ScenarioKey<?>, String> options,
     List<String> excluded,
-    Shard part,
+    Shard shard,
     HuntRecord record,
-    Corpus leads) {
+    Corpus corpus) {
 
-  private static final String NAME = "hunt.json";
+  private static final String FILE_NAME = "hunt.json";
   private static final int VERSION = 1;
 
   /** The JSON structure of the file. {@code shard} is absent if the hunt is not sharded. */
@@ -69,7 +69,7 @@ public record HuntFile(
    * @throws UserError if there is none, or this version cannot read it
    */
   public static HuntFile read(Path directory) throws IOException {
-    Path file = directory.resolve(NAME);
+    Path file = directory.resolve(FILE_NAME);
     try {
       Stored hunt = JsonFiles.read(file, Stored.class, VERSION);
       return new HuntFile(
@@ -77,7 +77,7 @@ public record HuntFile(
           hunt.scenario.isEmpty() ? Optional.empty() : Optional.of(Path.of(hunt.scenario)),
           hunt.options,
           hunt.excluded,
-          hunt.shard == null ? Shard.WHOLE : Shard.parse(hunt.shard),
+          hunt.shard == null ? Shard.UNSHARDED : Shard.parse(hunt.shard),
           hunt.record,
           hunt.leads);
     } catch (NoSuchFileException unused) {
@@ -90,20 +90,20 @@ public record HuntFile(
   /**
    * Merges the shards of a hunt. The merged hunt resumes after the last run of any shard.
    *
-   * @param parts the shards, by the directory in which each is stored
+   * @param shards the shards, by the directory in which each is stored
    * @throws StoredResultsException if they are not shards of one hunt; the message explains why
    */
-  public static HuntFile merge(Map<Path, HuntFile> parts) {
+  public static HuntFile merge(Map<Path, HuntFile> shards) {
     List<HuntFile> inOrder =
-        Shard.inOrder(
-            parts,
-            HuntFile::part,
-            part -> List.of(part.seed, part.scenario, part.options, part.excluded));
+        Shard.validateAndSort(
+            shards,
+            HuntFile::shard,
+            shard -> List.of(shard.seed, shard.scenario, shard.options, shard.excluded));
     HuntFile first = inOrder.getFirst();
-    HuntRecord whole = new HuntRecord();
+    HuntRecord merged = new HuntRecord();
     HuntFile furthest = first;
     for (HuntFile next : inOrder) {
-      whole.add(next.record);
+      merged.add(next.record);
       furthest = next.record.totals().last() > furthest.record.totals().last() ? next : furthest;
     }
     return new HuntFile(
@@ -111,9 +111,9 @@ public record HuntFile(
         first.scenario,
         first.options,
         first.excluded,
-        Shard.WHOLE,
-        whole,
-        furthest.leads);
+        Shard.UNSHARDED,
+        merged,
+        furthest.corpus);
   }
 
   /**
@@ -132,9 +132,9 @@ public record HuntFile(
         RunDirectory source = new RunDirectory(shard.getKey().resolve(name));
         boolean ranIt =
             shard.getValue().record.findings().stream()
-                .anyMatch(own -> own.number() == finding.number());
+                .anyMatch(shardFinding -> shardFinding.number() == finding.number());
         if (ranIt && Files.exists(source.scenarioYaml())) {
-          Path copy = out.resolve(name + "-shard-" + shard.getValue().part.number());
+          Path copy = out.resolve(name + "-shard-" + shard.getValue().shard.number());
           source.copyTo(copy);
           record.replace(finding.storedIn(copy.toString()));
         }
@@ -146,43 +146,43 @@ public record HuntFile(
    * Uses the previous hunt stored in {@code directory} as the baseline for this hunt's metrics, if
    * it had the same options.
    */
-  public void follow(Path directory) {
+  public void loadBaseline(Path directory) {
     try {
       HuntFile last = read(directory);
       if (last.scenario.equals(scenario)
           && last.excluded.equals(excluded)
-          && unseeded(last.options).equals(unseeded(options))) {
-        record.follows(last.record);
+          && withoutSeed(last.options).equals(withoutSeed(options))) {
+        record.inheritBaseline(last.record);
       }
     } catch (UserError | IOException unused) {
       // There is no previous hunt that this version can read.
     }
   }
 
-  private static Map<ScenarioKey<?>, String> unseeded(Map<ScenarioKey<?>, String> options) {
-    Map<ScenarioKey<?>, String> unseeded = new LinkedHashMap<>(options);
-    unseeded.remove(Scenario.SEED);
-    return unseeded;
+  private static Map<ScenarioKey<?>, String> withoutSeed(Map<ScenarioKey<?>, String> options) {
+    Map<ScenarioKey<?>, String> withoutSeed = new LinkedHashMap<>(options);
+    withoutSeed.remove(Scenario.SEED);
+    return withoutSeed;
   }
 
   /** Writes this hunt to {@code directory} atomically. */
   public void write(Path directory) throws IOException {
     Files.createDirectories(directory);
     JsonFiles.write(
-        directory.resolve(NAME),
+        directory.resolve(FILE_NAME),
         new Stored(
             VERSION,
             seed.toString(),
             scenario.map(Path::toString).orElse(""),
             options,
             excluded,
-            part.whole() ? null : part.toString(),
+            shard.unsharded() ? null : shard.toString(),
             record,
-            leads));
+            corpus));
   }
 
   /** Returns this hunt without its results, so that it begins again at its first run. */
   public HuntFile restarted() {
-    return new HuntFile(seed, scenario, options, excluded, part, new HuntRecord(), new Corpus());
+    return new HuntFile(seed, scenario, options, excluded, shard, new HuntRecord(), new Corpus());
   }
 }

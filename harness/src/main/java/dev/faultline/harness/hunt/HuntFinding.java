@@ -81,13 +81,16 @@ public record HuntFinding(
         run.run().verdict() instanceof Verdict.Invalid,
         run.summary(),
         run.number(),
-        run.drawn(),
+        run.generatedOptions(),
         run.run().history().size(),
         1,
-        run.kept().map(Path::toString).orElse(null),
-        run.beside().orElse(null),
+        run.storedDirectory().map(Path::toString).orElse(null),
+        run.baselineOutcome().orElse(null),
         List.of(),
-        run.triage().open().map(open -> Map.of(open.shortName(), open.scope())).orElse(Map.of()));
+        run.triage()
+            .firstUnaccepted()
+            .map(open -> Map.of(open.shortName(), open.workloadScope()))
+            .orElse(Map.of()));
   }
 
   /** Returns this finding with its run stored in {@code directory}, or nowhere if that is null. */
@@ -97,7 +100,7 @@ public record HuntFinding(
   }
 
   /** Merges this finding with another of the same kind. */
-  HuntFinding and(HuntFinding other) {
+  HuntFinding merge(HuntFinding other) {
     boolean isShorter = other.events < events || (other.events == events && other.number < number);
     HuntFinding shortest = isShorter ? other : this;
     HuntFinding longer = isShorter ? this : other;

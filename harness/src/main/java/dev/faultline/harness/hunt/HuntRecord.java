@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.Verdict;
-import dev.faultline.checkers.assertions.Nearness;
+import dev.faultline.checkers.assertions.GuidanceValue;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -62,12 +62,12 @@ public final class HuntRecord {
           1,
           run.run().history().size() / 2,
           run.run().virtualNanos() / 1_000_000,
-          run.hasOpenViolation() ? 1 : 0,
+          run.hasUnacceptedViolation() ? 1 : 0,
           verdict instanceof Verdict.Unknown && !run.run().foundNothing() ? 1 : 0);
     }
 
     /** Merges two totals. The elapsed time is the maximum, because shards run in parallel. */
-    private Totals and(Totals other) {
+    private Totals merge(Totals other) {
       return new Totals(
           Math.max(huntedMillis, other.huntedMillis),
           Math.max(last, other.last),
@@ -81,17 +81,17 @@ public final class HuntRecord {
 
   private Totals totals;
   private final SortedMap<String, Long> moments;
-  private final SortedMap<String, Nearness> nearest;
+  private final SortedMap<String, GuidanceValue> nearest;
   private final Map<String, HuntFinding> findings = new LinkedHashMap<>();
-  private final HuntFigures figures;
+  private final HuntMetrics figures;
 
   /** The baseline metrics from an earlier hunt with the same options; null if there was none. */
-  private @Nullable HuntFigures earlier;
+  private @Nullable HuntMetrics earlier;
 
   /** Null if no run has been counted, as in hunts that older releases stored. */
   @JsonProperty(value = "exercised", isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  private @Nullable Exercised counted;
+  private @Nullable ExercisedCounts counted;
 
   @JsonProperty(isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -132,17 +132,17 @@ public final class HuntRecord {
       @JsonUnwrapped Totals totals,
       @JsonProperty("moments") Map<String, Long> moments,
       @JsonProperty(value = "nearest", isRequired = OptBoolean.FALSE)
-          @Nullable Map<String, Nearness> nearest,
+          @Nullable Map<String, GuidanceValue> nearest,
       @JsonProperty("findings") Collection<HuntFinding> findings,
-      @JsonProperty(value = "figures", isRequired = OptBoolean.FALSE) @Nullable HuntFigures figures,
+      @JsonProperty(value = "figures", isRequired = OptBoolean.FALSE) @Nullable HuntMetrics figures,
       @JsonProperty(value = "earlierFigures", isRequired = OptBoolean.FALSE)
-          @Nullable HuntFigures earlier) {
-    this.figures = figures == null ? new HuntFigures() : figures;
+          @Nullable HuntMetrics earlier) {
+    this.figures = figures == null ? new HuntMetrics() : figures;
     this.earlier = earlier;
     this.totals = totals;
     this.moments = new TreeMap<>(moments);
     this.nearest = nearest == null ? new TreeMap<>() : new TreeMap<>(nearest);
-    findings.forEach(finding -> this.findings.merge(finding.kind(), finding, HuntFinding::and));
+    findings.forEach(finding -> this.findings.merge(finding.kind(), finding, HuntFinding::merge));
   }
 
   /**
@@ -150,18 +150,20 @@ public final class HuntRecord {
    * of each kind is kept on disk.
    */
   public boolean add(HuntedRun run) throws IOException {
-    totals = totals.and(Totals.of(run));
-    tested = evidence().and(run.evidence());
-    counted = exercised().and(run.exercised());
+    totals = totals.merge(Totals.of(run));
+    tested = evidence().merge(run.evidence());
+    counted = exercised().plus(run.exercised());
     run.run()
-        .moments()
-        .forEach((moment, times) -> moments.merge(moment, times > 0 ? 1L : 0L, Long::sum));
+        .coveragePoints()
+        .forEach(
+            (coveragePoint, times) -> moments.merge(coveragePoint, times > 0 ? 1L : 0L, Long::sum));
     run.run()
-        .nearest()
-        .forEach((what, own) -> nearest.merge(what, own.nearness(), Nearness::nearer));
+        .closestApproaches()
+        .forEach((assertion, closest) ->
+            nearest.merge(assertion, closest.nearness(), GuidanceValue::closer));
     if (run.run().foundNothing()) {
-      if (run.isFresh()) {
-        figures.add(run.run().figures());
+      if (run.isIndependent()) {
+        figures.add(run.run().metrics());
       }
       return false;
     }
@@ -171,47 +173,49 @@ public final class HuntRecord {
       return false;
     }
     HuntFinding finding = HuntFinding.of(run);
-    HuntFinding before = findings.get(finding.kind());
-    HuntFinding both = before == null ? finding : before.and(finding);
-    findings.put(finding.kind(), both);
-    for (HuntFinding one : before == null ? List.<HuntFinding>of() : List.of(before, finding)) {
-      if (one.kept() != null && !one.kept().equals(both.kept())) {
-        RunDirectory superseded = new RunDirectory(Path.of(one.kept()));
+    HuntFinding previous = findings.get(finding.kind());
+    HuntFinding merged = previous == null ? finding : previous.merge(finding);
+    findings.put(finding.kind(), merged);
+    for (HuntFinding candidate :
+        previous == null ? List.<HuntFinding>of() : List.of(previous, finding)) {
+      if (candidate.kept() != null && !candidate.kept().equals(merged.kept())) {
+        RunDirectory superseded = new RunDirectory(Path.of(candidate.kept()));
         // The path may come from an edited hunt.json, so check that it is a run directory.
         if (Files.exists(superseded.planJson()) && Files.exists(superseded.scenarioYaml())) {
           FileTree.delete(superseded.path());
         }
       }
     }
-    if (finding.kept() != null && both.kept() != null) {
+    if (finding.kept() != null && merged.kept() != null) {
       // Storing this run has moved 'latest' to it, and it may just have been deleted.
-      RunDirectory kept = new RunDirectory(Path.of(both.kept()));
-      if (Files.exists(kept.historyNdjson())) {
-        kept.makeLatest();
+      RunDirectory stored = new RunDirectory(Path.of(merged.kept()));
+      if (Files.exists(stored.historyNdjson())) {
+        stored.makeLatest();
       }
     }
-    return both.runs() == 1;
+    return merged.runs() == 1;
   }
 
   /** Adds the results of another shard of the same hunt. */
   void add(HuntRecord other) {
-    totals = totals.and(other.totals);
+    totals = totals.merge(other.totals);
     fingerprint = fingerprint == null ? other.fingerprint : fingerprint;
     requestedFaults = requestedFaults == null ? other.requestedFaults : requestedFaults;
-    tested = other.tested == null ? tested : evidence().and(other.tested);
-    counted = other.counted == null ? counted : exercised().and(other.counted);
+    tested = other.tested == null ? tested : evidence().merge(other.tested);
+    counted = other.counted == null ? counted : exercised().plus(other.counted);
     figures.add(other.figures);
     other.accepted.forEach((id, runs) -> accepted.merge(id, runs, Long::sum));
     broadAcceptances.addAll(other.broadAcceptances);
     callSites.add(other.callSites);
-    other.moments.forEach((moment, runs) -> moments.merge(moment, runs, Long::sum));
-    other.nearest.forEach((what, own) -> nearest.merge(what, own, Nearness::nearer));
-    other.findings.forEach((kind, finding) -> findings.merge(kind, finding, HuntFinding::and));
+    other.moments.forEach((coveragePoint, runs) -> moments.merge(coveragePoint, runs, Long::sum));
+    other.nearest.forEach(
+        (assertion, closest) -> nearest.merge(assertion, closest, GuidanceValue::closer));
+    other.findings.forEach((kind, finding) -> findings.merge(kind, finding, HuntFinding::merge));
   }
 
   /** Records that the hunt has been running for {@code time}. */
-  public void lasted(Duration time) {
-    totals = totals.and(new Totals(time.toMillis(), 0, 0, 0, 0, 0, 0));
+  public void recordElapsed(Duration time) {
+    totals = totals.merge(new Totals(time.toMillis(), 0, 0, 0, 0, 0, 0));
   }
 
   /** Returns the hunt's totals. */
@@ -231,13 +235,13 @@ public final class HuntRecord {
 
   /** Returns, for each numeric assertion, the closest that any run came to its target. */
   @JsonProperty
-  public SortedMap<String, Nearness> nearest() {
+  public SortedMap<String, GuidanceValue> nearest() {
     return Collections.unmodifiableSortedMap(nearest);
   }
 
   /** Returns the workloads and faults that were tried. Runs of older releases are not counted. */
-  public Exercised exercised() {
-    return counted == null ? Exercised.NOTHING : counted;
+  public ExercisedCounts exercised() {
+    return counted == null ? ExercisedCounts.EMPTY : counted;
   }
 
   /** Returns what the runs have tested. Runs of older releases are not counted. */
@@ -255,7 +259,7 @@ public final class HuntRecord {
     if (foundInjectedBug || (tested == null && totals.runs() > 0)) {
       return Optional.empty();
     }
-    return evidence().gap(faultsOf(given));
+    return evidence().describeGap(faultsOf(given));
   }
 
   /** Like {@link #evidenceGap(GivenOptions)}, for the faults that were recorded. */
@@ -265,7 +269,7 @@ public final class HuntRecord {
     }
     return requestedFaults == null
         ? Optional.of("an earlier release ran these shards; merge them where the system is built")
-        : evidence().gap(requestedFaults);
+        : evidence().describeGap(requestedFaults);
   }
 
   /** Records the faults that {@code given} asks for, so that a merge needs no system file. */
@@ -328,13 +332,13 @@ public final class HuntRecord {
 
   /** Returns the performance metrics of the runs. */
   @JsonProperty
-  public HuntFigures figures() {
+  public HuntMetrics figures() {
     return figures;
   }
 
   /** Returns the baseline metrics from an earlier hunt; null if there are none. */
   @JsonProperty
-  public @Nullable HuntFigures earlierFigures() {
+  public @Nullable HuntMetrics earlierFigures() {
     return earlier;
   }
 
@@ -342,8 +346,8 @@ public final class HuntRecord {
    * Takes the baseline metrics from the previous hunt with the same options, or from its baseline
    * if it had too few runs.
    */
-  void follows(HuntRecord before) {
-    earlier = before.figures.hasEnoughRuns() ? before.figures : before.earlier;
+  void inheritBaseline(HuntRecord previous) {
+    earlier = previous.figures.hasEnoughRuns() ? previous.figures : previous.earlier;
   }
 
   /** Returns one finding per kind, in order of first occurrence. */

@@ -25,34 +25,45 @@ import java.util.TreeMap;
  * A finished run of a hunt.
  *
  * @param number the run's number, starting at 1; 0 if it repeats a run from an earlier hunt
- * @param drawn its options in addition to the common ones, including its seed
+ * @param generatedOptions its options in addition to the common ones, including its seed
  * @param run its result
- * @param kept its directory; empty if it was not stored and must be repeated to be inspected
- * @param beside a sentence on the outcome of the baseline version with the same seed; empty if it
- *     was not compared
+ * @param storedDirectory its directory; empty if it was not stored and must be repeated to be
+ *     inspected
+ * @param baselineOutcome a sentence on the outcome of the baseline version with the same seed;
+ *     empty if it was not compared
  * @param exercised its workload and faults
  * @param triage which of its violations are accepted
  */
 public record HuntedRun(
     long number,
-    SequencedMap<ScenarioKey<?>, String> drawn,
+    SequencedMap<ScenarioKey<?>, String> generatedOptions,
     SimulatedRun run,
-    Optional<Path> kept,
-    Optional<String> beside,
-    Exercised exercised,
+    Optional<Path> storedDirectory,
+    Optional<String> baselineOutcome,
+    ExercisedCounts exercised,
     Triage triage) {
 
   /** Creates a run that was not stored. */
-  public HuntedRun(long number, SequencedMap<ScenarioKey<?>, String> drawn, SimulatedRun run) {
-    this(number, drawn, run, Optional.empty(), Optional.empty(), Exercised.NOTHING, Triage.NONE);
+  public HuntedRun(
+      long number, SequencedMap<ScenarioKey<?>, String> generatedOptions, SimulatedRun run) {
+    this(
+        number,
+        generatedOptions,
+        run,
+        Optional.empty(),
+        Optional.empty(),
+        ExercisedCounts.EMPTY,
+        Triage.NONE);
   }
 
-  HuntedRun keptIn(Optional<Path> directory, Optional<String> otherRelease) {
-    return new HuntedRun(number, drawn, run, directory, otherRelease, exercised, triage);
+  HuntedRun storedIn(Optional<Path> directory, Optional<String> baselineSummary) {
+    return new HuntedRun(
+        number, generatedOptions, run, directory, baselineSummary, exercised, triage);
   }
 
-  HuntedRun with(Exercised tried, Triage violations) {
-    return new HuntedRun(number, drawn, run, kept, beside, tried, violations);
+  HuntedRun with(ExercisedCounts tried, Triage violations) {
+    return new HuntedRun(
+        number, generatedOptions, run, storedDirectory, baselineOutcome, tried, violations);
   }
 
   /**
@@ -66,7 +77,7 @@ public record HuntedRun(
   }
 
   /** Returns whether this run has a violation that the user has not accepted. */
-  boolean hasOpenViolation() {
+  boolean hasUnacceptedViolation() {
     return run.verdict() instanceof Verdict.Invalid && !triage.isAccepted();
   }
 
@@ -75,19 +86,20 @@ public record HuntedRun(
    * clients start, so this counts as a violation. For an unmodified server, which was not written
    * for the simulator, the verdict is unknown instead.
    */
-  static HuntedRun neverReady(
+  static HuntedRun failedToStart(
       long number,
-      SequencedMap<ScenarioKey<?>, String> drawn,
-      EnvironmentException why,
+      SequencedMap<ScenarioKey<?>, String> generatedOptions,
+      EnvironmentException cause,
       boolean isUnmodified) {
     CheckResult result =
         new CheckResult(
             "start",
             isUnmodified ? Verdict.unknown("the cluster did not come up") : Verdict.invalid(),
             "the cluster did not come up: "
-                + why.what()
+                + cause.what()
                 + ": "
-                + why.remedy()
+                + cause
+                    .remedy()
                     .lines()
                     .filter(line -> !line.isBlank())
                     .reduce("", (unused, last) -> last)
@@ -98,7 +110,7 @@ public record HuntedRun(
             0);
     return new HuntedRun(
         number,
-        drawn,
+        generatedOptions,
         new SimulatedRun(
             new HistoryBuilder().build(),
             List.of(result),
@@ -114,17 +126,17 @@ public record HuntedRun(
 
   /**
    * Returns this run, with a nondeterminism result added if its history differs from that of {@code
-   * again}, which had the same seed.
+   * rerun}, which had the same seed.
    */
-  HuntedRun comparedWith(SimulatedRun again) {
+  HuntedRun withDeterminismCheck(SimulatedRun rerun) {
     History first = run.history();
-    History second = again.history();
-    int same = 0;
-    while (same < Math.min(first.size(), second.size())
-        && first.event(same).equals(second.event(same))) {
-      same++;
+    History second = rerun.history();
+    int commonPrefix = 0;
+    while (commonPrefix < Math.min(first.size(), second.size())
+        && first.event(commonPrefix).equals(second.event(commonPrefix))) {
+      commonPrefix++;
     }
-    if (same == first.size() && same == second.size()) {
+    if (commonPrefix == first.size() && commonPrefix == second.size()) {
       return this;
     }
     Verdict unknown = Verdict.unknown("its seed does not repeat it");
@@ -133,27 +145,27 @@ public record HuntedRun(
         new CheckResult(
             "repetition",
             unknown,
-            "a run was made twice with one seed, and differs from event " + same + " on",
+            "a run was made twice with one seed, and differs from event " + commonPrefix + " on",
             List.of(),
             new Json.Obj(Map.of()),
             0,
             0));
     return new HuntedRun(
         number,
-        drawn,
+        generatedOptions,
         new SimulatedRun(
             first,
             results,
             run.foundNothing() ? unknown : run.verdict(),
             run.virtualNanos(),
             run.events(),
-            run.moments(),
-            run.combinations(),
-            run.nearest(),
-            run.figures(),
+            run.coveragePoints(),
+            run.coveragePairs(),
+            run.closestApproaches(),
+            run.metrics(),
             run.sites()),
-        kept,
-        beside,
+        storedDirectory,
+        baselineOutcome,
         exercised,
         triage);
   }
@@ -162,15 +174,15 @@ public record HuntedRun(
    * Returns whether this run was generated independently, that is, neither repeats nor branches
    * from another run.
    */
-  boolean isFresh() {
-    return number > 0 && !drawn.containsKey(SimulatorFaultOptions.BRANCH);
+  boolean isIndependent() {
+    return number > 0 && !generatedOptions.containsKey(SimulatorFaultOptions.BRANCH);
   }
 
   /** Returns the run's finding, in one sentence. */
   public String summary() {
-    CheckResult result = worst();
+    CheckResult result = worstResult();
     // A summary describes the checker's first violation, which may be an accepted one.
-    return openKind()
+    return unacceptedKind()
         .filter(kind -> !kind.equals(FindingKind.of(result)))
         .map(FindingKind::title)
         .orElse(result.summary());
@@ -178,7 +190,7 @@ public record HuntedRun(
 
   /** Returns the name of the checker that reported the finding. */
   public String checker() {
-    return worst().displayName();
+    return worstResult().displayName();
   }
 
   /**
@@ -186,19 +198,19 @@ public record HuntedRun(
    * types of writes. Two runs with the same kind most likely show the same bug.
    */
   public String kind() {
-    return openKind().orElseGet(() -> FindingKind.of(worst())).toString();
+    return unacceptedKind().orElseGet(() -> FindingKind.of(worstResult())).toString();
   }
 
-  private Optional<FindingKind> openKind() {
-    return triage.open().map(Identity::kind);
+  private Optional<FindingKind> unacceptedKind() {
+    return triage.firstUnaccepted().map(Identity::kind);
   }
 
-  private CheckResult worst() {
+  private CheckResult worstResult() {
     return run.results().stream()
         .filter(result -> !result.checker().equals(StatsChecker.NAME))
         .filter(result -> result.verdict().getClass() == run.verdict().getClass())
-        .filter(
-            result -> openKind().stream().allMatch(FindingKind.allIn(List.of(result))::contains))
+        .filter(result ->
+            unacceptedKind().stream().allMatch(FindingKind.allIn(List.of(result))::contains))
         .findFirst()
         .orElseGet(() ->
             run.results().stream()

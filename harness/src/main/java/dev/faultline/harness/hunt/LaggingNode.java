@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
 /** Makes some runs cut off a node until it has missed so many writes that it needs a snapshot. */
 record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
 
-  private static final int ONE_IN = 5;
+  private static final int LAG_ONE_IN = 5;
 
   /** In one of this many such runs, the node falls behind again while it installs a snapshot. */
   private static final int REPEATED_ONE_IN = 6;
@@ -44,7 +44,7 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
   @Override
   public void apply(RunDraft run) {
     RandomGenerator random = run.random("lagging node");
-    if (random.nextInt(ONE_IN) != 0 || run.hasOneNode() || !run.choosesFaults()) {
+    if (random.nextInt(LAG_ONE_IN) != 0 || run.hasOneNode() || !run.choosesFaults()) {
       return;
     }
     rule.arguments().forEach(run::addArgument);
@@ -52,7 +52,7 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
     run.set(LoadSettings.CLIENTS, "pinned"); // Watchers must stay with the node that lags.
     run.set(LoadSettings.RATE, "100");
     run.set(ClusterSettings.ELECTION, "500ms");
-    run.heartbeats = 5;
+    run.heartbeatsPerTimeout = 5;
     if (random.nextInt(4) > 0) { // Otherwise any workload, so that snapshots also hold leases.
       run.chooseWorkload(random, List.of("watch"));
     }
@@ -64,7 +64,7 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
         List.of(new FaultSpec(KILL, Target.ONE)));
     int rate = run.space().isLinuxProgram() ? WRITE_RATE : JAVA_WRITE_RATE;
     int seconds = 1 + Math.ceilDiv(rule.writes(), rate);
-    run.set(FaultSettings.FOR, seconds + "s");
+    run.set(FaultSettings.FAULT_DURATION, seconds + "s");
     if (rule.writes() < MANY_WRITES) {
       run.set(FaultSettings.EVERY, seconds + "s");
       run.set(LoadSettings.DURATION, 3 * seconds + "s");

@@ -13,8 +13,8 @@ import java.util.random.RandomGenerator;
  */
 record MaintenanceMix(List<FaultSpec> operations) implements Strategy {
 
-  private static final double WITH_CRASHES = 0.6;
-  private static final double OTHERWISE = 0.2;
+  private static final double PROBABILITY_WITH_CRASHES = 0.6;
+  private static final double DEFAULT_PROBABILITY = 0.2;
 
   @Override
   public void apply(RunDraft run) {
@@ -25,7 +25,7 @@ record MaintenanceMix(List<FaultSpec> operations) implements Strategy {
             || faults.contains(KILL.any())
             || faults.contains(SearchSpace.POWER_CUT)
             || run.get(FaultSettings.UNTIL).isPresent();
-    if (random.nextDouble() < (mayCoincide ? WITH_CRASHES : OTHERWISE)) {
+    if (random.nextDouble() < (mayCoincide ? PROBABILITY_WITH_CRASHES : DEFAULT_PROBABILITY)) {
       random
           .ints(2, 0, operations.size())
           .distinct()

@@ -28,21 +28,21 @@ import java.util.regex.Pattern;
  */
 public record RegressionFile(Path path) {
 
-  private static final String HEAD =
+  private static final String HEADER =
       """
       # Runs that failed in earlier hunts. 'faultline hunt' repeats them first.
       """;
 
-  private static final String COMMAND = "./faultline run ";
+  private static final String COMMAND_PREFIX = "./faultline run ";
 
   /**
    * Matches a quoted string or an escaped character. The next pattern matches a whole shell word.
    */
-  private static final Pattern PIECE = Pattern.compile("(?s)'([^']*)'|\\\\(.)");
+  private static final Pattern QUOTED_OR_ESCAPED = Pattern.compile("(?s)'([^']*)'|\\\\(.)");
 
-  private static final Pattern WORD =
+  private static final Pattern SHELL_WORD =
       Pattern.compile("(?s)\\s*((?!#)(?:'[^']*'|\\\\.|[^\\s'\\\\]++)++)");
-  private static final Pattern QUOTE = Pattern.compile("\\s*[^\\s#]*'");
+  private static final Pattern UNCLOSED_QUOTE = Pattern.compile("\\s*[^\\s#]*'");
   private static final String PLUGIN = "--" + ClusterSettings.PLUGIN.word();
 
   private static final Pattern BUILD = Pattern.compile(" # build (\\p{XDigit}+): ");
@@ -81,26 +81,26 @@ public record RegressionFile(Path path) {
     return runs;
   }
 
-  private static SequencedMap<ScenarioKey<?>, String> options(String line, String where) {
-    if (!line.startsWith(COMMAND)) {
-      throw new UserError(where, "each line must start with '" + COMMAND + "'");
+  private static SequencedMap<ScenarioKey<?>, String> options(String line, String location) {
+    if (!line.startsWith(COMMAND_PREFIX)) {
+      throw new UserError(location, "each line must start with '" + COMMAND_PREFIX + "'");
     }
-    List<String> words = words(line.substring(COMMAND.length()), where);
+    List<String> arguments = splitArguments(line.substring(COMMAND_PREFIX.length()), location);
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>();
-    for (int i = 0; i < words.size(); i += 2) {
-      String word = words.get(i);
-      ScenarioKey<?> key = Scenario.named(word.replaceFirst("^--", ""));
-      boolean isOfPlugin = Scenario.key(key.word()).isEmpty();
-      if (!word.startsWith("--") || (isOfPlugin && !words.contains(PLUGIN))) {
-        throw new UserError(where, "unknown option " + word);
+    for (int i = 0; i < arguments.size(); i += 2) {
+      String argument = arguments.get(i);
+      ScenarioKey<?> key = Scenario.keyNamed(argument.replaceFirst("^--", ""));
+      boolean isPluginOption = Scenario.key(key.word()).isEmpty();
+      if (!argument.startsWith("--") || (isPluginOption && !arguments.contains(PLUGIN))) {
+        throw new UserError(location, "unknown option " + argument);
       }
-      if (i + 1 == words.size()) {
-        throw new UserError(where, word + " has no value");
+      if (i + 1 == arguments.size()) {
+        throw new UserError(location, argument + " has no value");
       }
-      options.put(key, key.storedText(words.get(i + 1)));
+      options.put(key, key.storedText(arguments.get(i + 1)));
     }
     if (!options.containsKey(Scenario.SEED)) {
-      throw new UserError(where, "--seed is missing, so the run cannot be reproduced");
+      throw new UserError(location, "--seed is missing, so the run cannot be reproduced");
     }
     return options;
   }
@@ -109,15 +109,15 @@ public record RegressionFile(Path path) {
    * Splits a shell command line into words, up to a comment. Supports the quoting that {@link
    * ShellCommand} produces.
    */
-  private static List<String> words(String line, String where) {
+  private static List<String> splitArguments(String line, String location) {
     List<String> words = new ArrayList<>();
-    Matcher next = WORD.matcher(line);
-    while (next.lookingAt()) {
-      words.add(PIECE.matcher(next.group(1)).replaceAll("$1$2"));
-      next.region(next.end(), line.length());
+    Matcher matcher = SHELL_WORD.matcher(line);
+    while (matcher.lookingAt()) {
+      words.add(QUOTED_OR_ESCAPED.matcher(matcher.group(1)).replaceAll("$1$2"));
+      matcher.region(matcher.end(), line.length());
     }
-    if (next.usePattern(QUOTE).lookingAt()) {
-      throw new UserError(where, "a closing quote is missing");
+    if (matcher.usePattern(UNCLOSED_QUOTE).lookingAt()) {
+      throw new UserError(location, "a closing quote is missing");
     }
     return words;
   }
@@ -126,23 +126,23 @@ public record RegressionFile(Path path) {
    * Appends a run unless it is already listed.
    *
    * @param build the identifier of its programs; empty if there is none
-   * @param found its finding, in one sentence
+   * @param finding its finding, in one sentence
    */
-  public void add(Map<ScenarioKey<?>, String> options, String build, String found)
+  public void add(Map<ScenarioKey<?>, String> options, String build, String finding)
       throws IOException {
     if (read().contains(options)) {
       return;
     }
-    List<String> words = new ArrayList<>(List.of("run"));
-    options.forEach((key, text) -> words.addAll(key.arguments(text)));
+    List<String> arguments = new ArrayList<>(List.of("run"));
+    options.forEach((key, text) -> arguments.addAll(key.arguments(text)));
     String line =
-        ShellCommand.ofCheckout(words)
+        ShellCommand.ofCheckout(arguments)
             + "  # "
             + (build.isEmpty() ? "" : "build " + build + ": ")
-            + found.lines().findFirst().orElse("").strip()
+            + finding.lines().findFirst().orElse("").strip()
             + "\n";
-    String before = Files.exists(path) ? TextFile.read(path) : "";
-    String joint = before.isEmpty() ? HEAD : before.endsWith("\n") ? "" : "\n";
-    Files.writeString(path, joint + line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    String existingText = Files.exists(path) ? TextFile.read(path) : "";
+    String prefix = existingText.isEmpty() ? HEADER : existingText.endsWith("\n") ? "" : "\n";
+    Files.writeString(path, prefix + line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 }

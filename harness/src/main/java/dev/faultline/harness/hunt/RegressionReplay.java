@@ -33,29 +33,29 @@ import java.util.SequencedMap;
  */
 public final class RegressionReplay {
 
-  private static final int NEARBY_RUNS = 10;
+  private static final int MAX_VARIATIONS = 10;
 
   private final Hunt hunt;
   private final ClusterSettings hunted;
   private final Optional<String> upgradeTarget;
-  private final boolean runsPrograms;
+  private final boolean isUnmodifiedServer;
 
   private int replayed;
   private int failed;
-  private int changed;
-  private int nearby;
+  private int passedWithChangedBuild;
+  private int variationsTried;
 
   /**
    * Creates a replay for {@code hunt}.
    *
    * @param hunted the options common to the hunt's runs
-   * @param runsPrograms whether it is an unmodified server
+   * @param isUnmodifiedServer whether it is an unmodified server
    */
-  public RegressionReplay(Hunt hunt, Scenario hunted, boolean runsPrograms) {
+  public RegressionReplay(Hunt hunt, Scenario hunted, boolean isUnmodifiedServer) {
     this.hunt = hunt;
     this.hunted = hunted.cluster();
     this.upgradeTarget = hunted.upgrade().target();
-    this.runsPrograms = runsPrograms;
+    this.isUnmodifiedServer = isUnmodifiedServer;
   }
 
   /** Replays the runs that apply to the hunt. Returns a summary; empty if there were none. */
@@ -79,7 +79,9 @@ public final class RegressionReplay {
     String variations =
         "; %d had passed with changed programs, so %s tried too"
             .formatted(
-                changed, NumberText.count(nearby, "variation") + (nearby == 1 ? " was" : " were"));
+                passedWithChangedBuild,
+                NumberText.count(variationsTried, "variation")
+                    + (variationsTried == 1 ? " was" : " were"));
     return Optional.of(
         "replayed %d of %s from %s: %d failed%s"
             .formatted(
@@ -87,7 +89,7 @@ public final class RegressionReplay {
                 NumberText.count(applicable, "run"),
                 file.path(),
                 failed,
-                changed == 0 ? "" : variations));
+                passedWithChangedBuild == 0 ? "" : variations));
   }
 
   private void replay(SequencedMap<ScenarioKey<?>, String> options, Optional<String> recordedBuild)
@@ -99,12 +101,12 @@ public final class RegressionReplay {
     replayed++;
     if (!fails(run)) {
       Optional<NearbyRuns> variations = variationsIfChanged(options, recordedBuild);
-      changed += variations.isPresent() ? 1 : 0;
-      for (int i = 0; variations.isPresent() && i < NEARBY_RUNS && !fails(run); i++) {
+      passedWithChangedBuild += variations.isPresent() ? 1 : 0;
+      for (int i = 0; variations.isPresent() && i < MAX_VARIATIONS && !fails(run); i++) {
         SequencedMap<ScenarioKey<?>, String> varied = new LinkedHashMap<>(options);
         varied.putAll(variations.get().options(i));
         run = hunt.repeat(varied);
-        nearby += run.isPresent() ? 1 : 0;
+        variationsTried += run.isPresent() ? 1 : 0;
       }
     }
     failed += fails(run) ? 1 : 0;
@@ -131,9 +133,9 @@ public final class RegressionReplay {
    */
   private Optional<SequencedMap<ScenarioKey<?>, String>> forHuntedSystem(
       SequencedMap<ScenarioKey<?>, String> run) {
-    Scenario before = Scenario.resolve(GivenOptions.ofOptions(run));
+    Scenario recorded = Scenario.resolve(GivenOptions.ofOptions(run));
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run);
-    if (BuiltInSystems.withoutVersion(before.cluster().system())
+    if (BuiltInSystems.withoutVersion(recorded.cluster().system())
         .equals(BuiltInSystems.withoutVersion(hunted.system()))) {
       options.replace(ClusterSettings.SYSTEM, hunted.system());
       options.compute(
@@ -141,18 +143,19 @@ public final class RegressionReplay {
       // In a hunt of an upgrade, it is the new version that must pass.
       upgradeTarget.ifPresent(target ->
           options.put(
-              before.upgrade().target().isEmpty() && Files.exists(Path.of(target))
+              recorded.upgrade().target().isEmpty() && Files.exists(Path.of(target))
                   ? ClusterSettings.PROGRAM
                   : UpgradeSettings.UPGRADE_TO,
               target));
-      if (runsPrograms) {
-        setArguments(options, before.cluster().options().arguments(), hunted.options().arguments());
+      if (isUnmodifiedServer) {
+        setArguments(
+            options, recorded.cluster().options().arguments(), hunted.options().arguments());
       }
       return Optional.of(options);
     }
-    return !runsPrograms
-            && before.system().file().isEmpty()
-            && RunSetup.isSimulatedInProcess(before)
+    return !isUnmodifiedServer
+            && recorded.system().file().isEmpty()
+            && RunSetup.isSimulatedInProcess(recorded)
         ? Optional.of(options)
         : Optional.empty();
   }
@@ -162,14 +165,14 @@ public final class RegressionReplay {
    * any. The variants that the earlier hunt chose are kept, unless this one sets them.
    */
   static void setArguments(
-      Map<ScenarioKey<?>, String> options, List<String> recorded, List<String> ofHunt) {
-    if (Collections.indexOfSubList(recorded, ofHunt) == 0) {
+      Map<ScenarioKey<?>, String> options, List<String> recorded, List<String> huntArguments) {
+    if (Collections.indexOfSubList(recorded, huntArguments) == 0) {
       return;
     }
-    options.put(ClusterSettings.ARGUMENTS, String.join(" ", ofHunt));
+    options.put(ClusterSettings.ARGUMENTS, String.join(" ", huntArguments));
     SystemVariants variants = SystemVariants.of(Scenario.resolve(GivenOptions.ofOptions(options)));
-    List<String> arguments = new ArrayList<>(ofHunt);
-    arguments.addAll(variants.in(Map.of(), recorded));
+    List<String> arguments = new ArrayList<>(huntArguments);
+    arguments.addAll(variants.variantsIn(Map.of(), recorded));
     options.put(ClusterSettings.ARGUMENTS, String.join(" ", arguments));
   }
 }

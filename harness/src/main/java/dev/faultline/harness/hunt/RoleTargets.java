@@ -37,7 +37,7 @@ record RoleTargets(List<FaultSpec> faults) implements Strategy {
     Scenario scenario = Scenario.resolve(space.given());
     return scenario.system().roles().isEmpty()
         ? Roles.single(List.of())
-        : RunSetup.ask(scenario, system -> system.roles(scenario.cluster().nodeNames()));
+        : RunSetup.querySystem(scenario, system -> system.roles(scenario.cluster().nodeNames()));
   }
 
   /** Lists the faults for {@code roles} whose kinds are {@code allowed}. */
@@ -64,8 +64,10 @@ record RoleTargets(List<FaultSpec> faults) implements Strategy {
       return;
     }
     run.setFaults(
-        Stream.of(RunDraft.one(faults, random), RunDraft.one(faults, random)).distinct().toList());
+        Stream.of(RunDraft.pickOne(faults, random), RunDraft.pickOne(faults, random))
+            .distinct()
+            .toList());
     run.choose(FaultSettings.EVERY, random, "2s", "4s");
-    run.choose(FaultSettings.FOR, random, "500ms", "1s", "3s");
+    run.choose(FaultSettings.FAULT_DURATION, random, "500ms", "1s", "3s");
   }
 }

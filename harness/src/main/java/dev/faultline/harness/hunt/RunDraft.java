@@ -33,14 +33,14 @@ final class RunDraft {
   private final Set<ScenarioKey<?>> pinned = new HashSet<>();
   private final List<FaultSpec> addedFaults = new ArrayList<>();
   private final Map<String, String> arguments = new LinkedHashMap<>();
-  private final Map<String, RandomGenerator> streams = new HashMap<>();
+  private final Map<String, RandomGenerator> randomStreams = new HashMap<>();
   private List<FaultSpec> faults = List.of();
 
   /** The number of heartbeats per election timeout. */
-  int heartbeats;
+  int heartbeatsPerTimeout;
 
   /** The number of keys in use at a time, if there are enough clients. */
-  int keys;
+  int concurrentKeys;
 
   /** Whether the run lasts for minutes, and so must have few restarts. */
   boolean isLong;
@@ -60,7 +60,7 @@ final class RunDraft {
 
   /** Returns this run's random stream called {@code name}. */
   RandomGenerator random(String name) {
-    return streams.computeIfAbsent(name, unused -> seed.fork(name).random());
+    return randomStreams.computeIfAbsent(name, unused -> seed.fork(name).random());
   }
 
   /** Sets an option, unless it is {@linkplain #pin pinned}. */
@@ -82,7 +82,7 @@ final class RunDraft {
 
   /** Sets an option to one of {@code values}. Repeating a value makes it more likely. */
   void choose(ScenarioKey<?> key, RandomGenerator random, String... values) {
-    set(key, one(List.of(values), random));
+    set(key, pickOne(List.of(values), random));
   }
 
   /** Sets an option to a value that later strategies cannot change. */
@@ -119,15 +119,15 @@ final class RunDraft {
   }
 
   /**
-   * Raises the node count to {@code least}, even if it is pinned, unless the user has set it.
+   * Raises the node count to {@code minNodes}, even if it is pinned, unless the user has set it.
    *
    * @return whether the run now has that many nodes
    */
-  boolean requireNodes(int least) {
-    if (get(ClusterSettings.NODES).map(Integer::parseInt).orElse(least) >= least) {
+  boolean requireNodes(int minNodes) {
+    if (get(ClusterSettings.NODES).map(Integer::parseInt).orElse(minNodes) >= minNodes) {
       return true;
     }
-    options.put(ClusterSettings.NODES, Integer.toString(least));
+    options.put(ClusterSettings.NODES, Integer.toString(minNodes));
     return space.given().text(ClusterSettings.NODES).isEmpty();
   }
 
@@ -135,7 +135,7 @@ final class RunDraft {
   void chooseWorkload(RandomGenerator random, List<String> names) {
     List<String> usable = names.stream().filter(space.workloads()::containsKey).toList();
     if (!usable.isEmpty()) {
-      set(Workloads.WORKLOAD, one(usable, random));
+      set(Workloads.WORKLOAD, pickOne(usable, random));
     }
   }
 
@@ -179,7 +179,7 @@ final class RunDraft {
     return Collections.unmodifiableList(addedFaults);
   }
 
-  static <T> T one(List<T> values, RandomGenerator random) {
+  static <T> T pickOne(List<T> values, RandomGenerator random) {
     return values.get(random.nextInt(values.size()));
   }
 

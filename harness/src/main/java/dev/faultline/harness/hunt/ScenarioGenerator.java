@@ -41,18 +41,18 @@ import java.util.stream.Stream;
  */
 public final class ScenarioGenerator {
 
-  private static final List<FaultSpec> FAULTS_OF_ONE_NODE = specs(KILL, PAUSE);
+  private static final List<FaultSpec> SINGLE_NODE_FAULTS = specs(KILL, PAUSE);
 
   /** One in this many runs also changes the membership, if the system supports that. */
   private static final int MEMBER_CHANGES_ONE_IN = 6;
 
-  private static final List<SimulatorFault> OF_JAVA_SERVERS =
+  private static final List<SimulatorFault> JAVA_SERVER_FAULTS =
       List.of(
           SimulatorFault.THREAD_STALLS,
           SimulatorFault.CRASH_AFTER_WRITE,
           SimulatorFault.STATIC_FIELD_RACES);
 
-  private static final List<SimulatorFault> OF_THE_BUNDLED_SERVER =
+  private static final List<SimulatorFault> BUNDLED_SERVER_FAULTS =
       List.of(
           SimulatorFault.IDLE_CLIENTS,
           SimulatorFault.CRASH_AFTER_WRITE,
@@ -75,8 +75,8 @@ public final class ScenarioGenerator {
     List<Strategy> all = new ArrayList<>();
     all.add(new CommonOptions());
     all.add(space.variants());
-    all.add(DamagedMinority::fitNodes);
-    all.add(new DamagedMinority());
+    all.add(CorruptionStrategy::fitNodes);
+    all.add(new CorruptionStrategy());
     if (space.isLinuxProgram()) {
       all.add(new Themes());
     }
@@ -132,7 +132,7 @@ public final class ScenarioGenerator {
             LoadSettings.TIMEOUT,
             FaultSettings.FAULTS,
             FaultSettings.EVERY,
-            FaultSettings.FOR,
+            FaultSettings.FAULT_DURATION,
             FaultSettings.UNTIL,
             FaultSettings.FINAL_RESTART,
             Workloads.WORKLOAD,
@@ -152,51 +152,51 @@ public final class ScenarioGenerator {
   }
 
   /** Returns the generated options for the run with {@code seed}, in display order. */
-  public SequencedMap<ScenarioKey<?>, String> draw(Seed seed) {
+  public SequencedMap<ScenarioKey<?>, String> generate(Seed seed) {
     RunDraft run = new RunDraft(space, seed);
     strategies.forEach(strategy -> strategy.apply(run));
-    SequencedMap<ScenarioKey<?>, String> drawn = run.options();
+    SequencedMap<ScenarioKey<?>, String> chosen = run.options();
     GivenOptions given = space.given();
-    if (!space.workloads().containsKey(drawn.get(Workloads.WORKLOAD))) {
-      drawn.remove(Workloads.WORKLOAD);
+    if (!space.workloads().containsKey(chosen.get(Workloads.WORKLOAD))) {
+      chosen.remove(Workloads.WORKLOAD);
     }
     // Given options take precedence. Values were drawn for them anyway, so that setting one option
     // does not change the others.
-    drawn.keySet().removeIf(key -> given.text(key).isPresent());
-    addArguments(run.addedArguments(), drawn);
+    chosen.keySet().removeIf(key -> given.text(key).isPresent());
+    addArguments(run.addedArguments(), chosen);
     // The remaining options must be consistent with the given and the generated ones.
     Scenario scenario =
         Scenario.resolve(
             given
-                .overlaidWith(GivenOptions.ofOptions(drawn))
+                .overlaidWith(GivenOptions.ofOptions(chosen))
                 .with(ClusterSettings.CLUSTER, "simulated"));
-    fitTimes(scenario.cluster().options(), run.heartbeats, drawn);
-    fitKeys(scenario.load().concurrency(), run.keys, drawn);
-    drawn.computeIfPresent(
+    fitTimes(scenario.cluster().options(), run.heartbeatsPerTimeout, chosen);
+    fitKeys(scenario.load().concurrency(), run.concurrentKeys, chosen);
+    chosen.computeIfPresent(
         FaultSettings.FAULTS,
         (unused, unused2) -> FaultSettings.formatFaults(fitFaults(scenario, run)));
-    if (space.lacksFaults()) {
-      keepOnlyMaintenance(run, drawn);
+    if (space.faultsDisabled()) {
+      keepOnlyMaintenance(run, chosen);
     }
-    removeUnused(scenario, drawn);
+    removeUnused(scenario, chosen);
     // Linux programs support none of the optional simulator faults.
     if (!space.isLinuxProgram() && given.text(SimulatorFaultOptions.WITH).isEmpty()) {
-      drawn.put(SimulatorFaultOptions.WITH, simulatorFaults(run));
+      chosen.put(SimulatorFaultOptions.WITH, simulatorFaults(run));
     }
-    drawn.values().removeIf(String::isEmpty);
-    drawn.putFirst(ClusterSettings.CLUSTER, "simulated"); // Overrides a scenario file.
-    drawn.putLast(Scenario.SEED, seed.toString());
-    return drawn;
+    chosen.values().removeIf(String::isEmpty);
+    chosen.putFirst(ClusterSettings.CLUSTER, "simulated"); // Overrides a scenario file.
+    chosen.putLast(Scenario.SEED, seed.toString());
+    return chosen;
   }
 
   /** Appends the generated arguments to the user's, except those that the user has set. */
-  private void addArguments(List<String> generated, Map<ScenarioKey<?>, String> drawn) {
+  private void addArguments(List<String> generated, Map<ScenarioKey<?>, String> chosen) {
     List<String> givenNames = space.arguments().stream().map(SystemVariants::name).toList();
     List<String> arguments = new ArrayList<>(generated);
     arguments.removeIf(argument -> givenNames.contains(SystemVariants.name(argument)));
     if (!arguments.isEmpty()) {
       arguments.addAll(0, space.arguments());
-      drawn.put(ClusterSettings.ARGUMENTS, String.join(" ", arguments));
+      chosen.put(ClusterSettings.ARGUMENTS, String.join(" ", arguments));
     }
   }
 
@@ -204,16 +204,16 @@ public final class ScenarioGenerator {
    * Adds the run's maintenance operations for a system that tolerates no faults. Planning them
    * would enable the simulator's background faults, so those are disabled explicitly.
    */
-  private void keepOnlyMaintenance(RunDraft run, Map<ScenarioKey<?>, String> drawn) {
+  private void keepOnlyMaintenance(RunDraft run, Map<ScenarioKey<?>, String> chosen) {
     List<FaultSpec> operations =
         run.addedFaults().stream().filter(space.maintenance()::contains).toList();
     if (!operations.isEmpty()) {
-      drawn.put(FaultSettings.FAULTS, FaultSettings.formatFaults(operations));
-      drawn.put(
+      chosen.put(FaultSettings.FAULTS, FaultSettings.formatFaults(operations));
+      chosen.put(
           SimulatorFaultOptions.WITHOUT,
           Stream.of(SimulatorFault.values())
               .filter(fault -> !SimulatorFault.OPT_IN.contains(fault))
-              .map(SimulatorFault::word)
+              .map(SimulatorFault::label)
               .collect(Collectors.joining(",")));
     }
   }
@@ -247,15 +247,15 @@ public final class ScenarioGenerator {
    */
   private String simulatorFaults(RunDraft run) {
     RandomGenerator random = run.random("asked for");
-    List<SimulatorFault> all = space.isBundledServer() ? OF_THE_BUNDLED_SERVER : OF_JAVA_SERVERS;
+    List<SimulatorFault> all = space.isBundledServer() ? BUNDLED_SERVER_FAULTS : JAVA_SERVER_FAULTS;
     int oneIn = space.isBundledServer() ? 4 : 2;
     return all.stream()
         .filter(unused -> random.nextInt(oneIn) == 0)
         .filter(
             fault -> fault != SimulatorFault.CONCURRENT_RECONFIGURATION || space.changesMembers())
-        .filter(fault -> fault != SimulatorFault.CRASH_AFTER_WRITE || !space.lacksFaults())
+        .filter(fault -> fault != SimulatorFault.CRASH_AFTER_WRITE || !space.faultsDisabled())
         .filter(fault -> fault == SimulatorFault.IDLE_CLIENTS || !run.isLong)
-        .map(SimulatorFault::storedWord)
+        .map(SimulatorFault::storedName)
         .collect(Collectors.joining(","));
   }
 
@@ -265,19 +265,19 @@ public final class ScenarioGenerator {
       faults =
           faults.contains(SearchSpace.POWER_CUT)
               ? List.of(SearchSpace.POWER_CUT)
-              : FAULTS_OF_ONE_NODE;
+              : SINGLE_NODE_FAULTS;
     }
     return Stream.concat(space.allowedAmong(faults).stream(), run.addedFaults().stream()).toList();
   }
 
-  private void fitTimes(SystemOptions times, int heartbeats, Map<ScenarioKey<?>, String> drawn) {
+  private void fitTimes(SystemOptions times, int heartbeats, Map<ScenarioKey<?>, String> chosen) {
     if (space.given().text(ClusterSettings.HEARTBEAT).isEmpty()) {
       Duration heartbeat = times.electionTimeout().dividedBy(heartbeats);
-      drawn.put(ClusterSettings.HEARTBEAT, Math.max(1, heartbeat.toMillis()) + "ms");
+      chosen.put(ClusterSettings.HEARTBEAT, Math.max(1, heartbeat.toMillis()) + "ms");
     } else if (space.given().text(ClusterSettings.ELECTION).isEmpty()) {
-      Duration least = times.heartbeat().multipliedBy(heartbeats);
-      if (times.electionTimeout().compareTo(least) < 0) {
-        drawn.put(ClusterSettings.ELECTION, least.toMillis() + "ms");
+      Duration minElectionTimeout = times.heartbeat().multipliedBy(heartbeats);
+      if (times.electionTimeout().compareTo(minElectionTimeout) < 0) {
+        chosen.put(ClusterSettings.ELECTION, minElectionTimeout.toMillis() + "ms");
       }
     }
   }
@@ -286,22 +286,24 @@ public final class ScenarioGenerator {
    * Makes the number of concurrent keys fit the number of clients, since each active key needs a
    * client.
    */
-  private void fitKeys(int concurrency, int keys, Map<ScenarioKey<?>, String> drawn) {
+  private void fitKeys(int concurrency, int keys, Map<ScenarioKey<?>, String> chosen) {
     Optional<String> specified = space.given().text(CommonOptions.KEYS);
     if (specified.isEmpty()) {
-      drawn.put(CommonOptions.KEYS, Integer.toString(Math.min(keys, concurrency)));
+      chosen.put(CommonOptions.KEYS, Integer.toString(Math.min(keys, concurrency)));
     } else if (specified.get().matches("\\d{1,9}")
         && Integer.parseInt(specified.get()) > concurrency) {
-      drawn.computeIfPresent(LoadSettings.CONCURRENCY, (unused, unused2) -> specified.get());
+      chosen.computeIfPresent(LoadSettings.CONCURRENCY, (unused, unused2) -> specified.get());
     }
   }
 
   /** Removes the options that have no effect, such as those of other workloads. */
-  private void removeUnused(Scenario scenario, Map<ScenarioKey<?>, String> drawn) {
-    drawn.keySet().removeIf(key -> !scenario.unused(List.of(key)).isEmpty());
-    Set<String> ofWorkload = Objects.requireNonNull(space.workloads().get(scenario.workload()));
-    drawn
+  private void removeUnused(Scenario scenario, Map<ScenarioKey<?>, String> chosen) {
+    chosen.keySet().removeIf(key -> !scenario.unusedWarnings(List.of(key)).isEmpty());
+    Set<String> workloadOptions =
+        Objects.requireNonNull(space.workloads().get(scenario.workload()));
+    chosen
         .keySet()
-        .removeIf(key -> Workloads.options().contains(key) && !ofWorkload.contains(key.word()));
+        .removeIf(
+            key -> Workloads.options().contains(key) && !workloadOptions.contains(key.word()));
   }
 }

@@ -45,9 +45,10 @@ import java.util.stream.Stream;
  *
  * @param given the options common to all runs, from the user or the system file
  * @param faults the faults that the system should tolerate: those of each kind
- * @param lacksFaults whether the system file disables faults, and the user has chosen none either
+ * @param faultsDisabled whether the system file disables faults, and the user has chosen none
+ *     either
  * @param diskFaults the disk faults that it should tolerate in addition
- * @param tunings the tuning arguments of an in-process server; empty for other systems
+ * @param tuningArguments the tuning arguments of an in-process server; empty for other systems
  * @param arguments the program arguments among the given options
  * @param variants the configurations that the system declares
  * @param maintenance its maintenance operations that work in simulation
@@ -57,9 +58,9 @@ import java.util.stream.Stream;
 record SearchSpace(
     GivenOptions given,
     Map<FaultKind, List<FaultSpec>> faults,
-    boolean lacksFaults,
+    boolean faultsDisabled,
     List<FaultSpec> diskFaults,
-    List<String> tunings,
+    List<String> tuningArguments,
     List<String> arguments,
     SystemVariants variants,
     List<FaultSpec> maintenance,
@@ -81,25 +82,25 @@ record SearchSpace(
       specs(PARTITION, SLOW, LOSSY, RESET, DISCONNECT);
 
   /** The node count from which a system is assumed to support larger clusters too. */
-  private static final int REPLICATED = 3;
+  private static final int MIN_REPLICATED_NODES = 3;
 
   /** Finds out what is possible for runs that have the options {@code requested} in common. */
   static SearchSpace of(GivenOptions requested) {
     Scenario scenario = Scenario.resolve(requested);
-    GivenOptions ofSystem = GivenOptions.NONE.withDefaultsOf(scenario.system());
-    Map<FaultKind, List<FaultSpec>> faults = faults(scenario, ofSystem);
-    ofSystem =
+    GivenOptions systemDefaults = GivenOptions.NONE.withDefaultsOf(scenario.system());
+    Map<FaultKind, List<FaultSpec>> faults = faults(scenario, systemDefaults);
+    systemDefaults =
         faults.isEmpty()
-            ? ofSystem.with(FaultSettings.FAULTS, "none")
-            : ofSystem.without(FaultSettings.FAULTS); // Each run gets a random subset.
-    if (scenario.cluster().nodes() >= REPLICATED) {
-      ofSystem = ofSystem.without(ClusterSettings.NODES);
+            ? systemDefaults.with(FaultSettings.FAULTS, "none")
+            : systemDefaults.without(FaultSettings.FAULTS); // Each run gets a random subset.
+    if (scenario.cluster().nodes() >= MIN_REPLICATED_NODES) {
+      systemDefaults = systemDefaults.without(ClusterSettings.NODES);
     }
     SystemVariants variants = SystemVariants.of(scenario);
     for (ScenarioKey<?> key : variants.keys()) {
-      ofSystem = ofSystem.without(key);
+      systemDefaults = systemDefaults.without(key);
     }
-    GivenOptions given = ofSystem.overlaidWith(requested);
+    GivenOptions given = systemDefaults.overlaidWith(requested);
     boolean isLinuxProgram =
         RunSetup.hasSimulator(scenario, each -> each.platform() == Platform.LINUX_SIMULATOR);
     return new SearchSpace(
@@ -110,7 +111,7 @@ record SearchSpace(
             && requested.text(FaultSettings.PLAN).isEmpty(),
         isLinuxProgram && !faults.isEmpty() ? diskFaults(requested, scenario, faults) : List.of(),
         RunSetup.isSimulatedInProcess(scenario)
-            ? RunSetup.askSimulator(scenario, Simulator::variants)
+            ? RunSetup.querySimulator(scenario, Simulator::variants)
             : List.of(),
         scenario.cluster().options().arguments(),
         variants,
@@ -125,9 +126,10 @@ record SearchSpace(
    * Returns the fault kinds that runs of the system may use: all, unless its system file lists
    * some. A store without persistence or replication would otherwise appear to be broken.
    */
-  private static Map<FaultKind, List<FaultSpec>> faults(Scenario scenario, GivenOptions ofSystem) {
+  private static Map<FaultKind, List<FaultSpec>> faults(
+      Scenario scenario, GivenOptions systemDefaults) {
     Map<FaultKind, List<FaultSpec>> faults = new LinkedHashMap<>();
-    if (!ofSystem.options().containsKey(FaultSettings.FAULTS)) {
+    if (!systemDefaults.options().containsKey(FaultSettings.FAULTS)) {
       FAULTS.forEach(fault -> faults.put(fault.kind(), List.of(fault)));
       if (scenario.system().roles().isPresent()) {
         CallFaults.KINDS.forEach(fault -> faults.put(fault.kind(), List.of(fault)));
@@ -139,7 +141,7 @@ record SearchSpace(
     }
     if (!faults.isEmpty()
         && scenario.system().roles().isEmpty()
-        && RunSetup.ask(scenario, system -> system.peerRouting() == PeerRouting.DIRECT)) {
+        && RunSetup.querySystem(scenario, system -> system.peerRouting() == PeerRouting.DIRECT)) {
       NETWORK_FAULTS.forEach(fault -> faults.putIfAbsent(fault.kind(), List.of(fault)));
     }
     return faults;
@@ -153,7 +155,7 @@ record SearchSpace(
       GivenOptions requested, Scenario scenario, Map<FaultKind, List<FaultSpec>> faults) {
     boolean mayLosePower =
         specs(KILL).equals(faults.get(KILL))
-            && !scenario.world().spared().contains(SimulatorFault.POWER_LOSS);
+            && !scenario.simulatorFaults().disabled().contains(SimulatorFault.POWER_LOSS);
     return Stream.of(LEADER_DISK_STALL, POWER_CUT)
         .filter(fault -> mayLosePower || !fault.equals(POWER_CUT))
         .filter(fault -> supports(requested, fault))
@@ -161,7 +163,7 @@ record SearchSpace(
   }
 
   private static List<FaultSpec> maintenance(GivenOptions requested, Scenario scenario) {
-    return RunSetup.ask(
+    return RunSetup.querySystem(
             scenario,
             system ->
                 system.faults().stream()
@@ -180,8 +182,9 @@ record SearchSpace(
     if (given.text(Workloads.WORKLOAD).isEmpty()) {
       for (String workload : new TreeSet<>(CommonOptions.ALL_WORKLOADS)) {
         if (isPossible(requested, Workloads.WORKLOAD, workload)) {
-          Scenario with = Scenario.resolve(simulated(requested).with(Workloads.WORKLOAD, workload));
-          workloads.put(workload, WorkloadCatalog.optionsOf(with));
+          Scenario candidate =
+              Scenario.resolve(simulated(requested).with(Workloads.WORKLOAD, workload));
+          workloads.put(workload, WorkloadCatalog.optionsOf(candidate));
         }
       }
     }
@@ -208,11 +211,11 @@ record SearchSpace(
     List<ScenarioKey<?>> specified =
         Scenario.keys().stream().filter(each -> given.text(each).isPresent()).toList();
     try {
-      Scenario with = Scenario.resolve(simulated(given).with(key, value));
-      if (!with.unused(specified).isEmpty()) {
+      Scenario candidate = Scenario.resolve(simulated(given).with(key, value));
+      if (!candidate.unusedWarnings(specified).isEmpty()) {
         return false;
       }
-      RunSetup.of(with).close();
+      RunSetup.of(candidate).close();
       return true;
     } catch (UserError unused) {
       return false;
@@ -225,7 +228,7 @@ record SearchSpace(
 
   /** Returns whether the system is an in-process server that declares tunings, like ours. */
   boolean isBundledServer() {
-    return !tunings.isEmpty();
+    return !tuningArguments.isEmpty();
   }
 
   /** Returns whether the system should tolerate every variant of the fault {@code kind}. */
@@ -234,16 +237,16 @@ record SearchSpace(
   }
 
   /**
-   * Returns the allowed faults among {@code drawn}, or all allowed faults if that leaves none. If
+   * Returns the allowed faults among {@code chosen}, or all allowed faults if that leaves none. If
    * the system file lists variants of a kind, they replace the one that was drawn.
    */
-  List<FaultSpec> allowedAmong(List<FaultSpec> drawn) {
-    List<FaultSpec> left =
-        drawn.stream().map(this::allowed).flatMap(List::stream).distinct().toList();
-    if (!left.isEmpty()) {
-      return left;
+  List<FaultSpec> allowedAmong(List<FaultSpec> chosen) {
+    List<FaultSpec> remaining =
+        chosen.stream().map(this::allowed).flatMap(List::stream).distinct().toList();
+    if (!remaining.isEmpty()) {
+      return remaining;
     }
-    // Only DamagedMinority adds corruption.
+    // Only CorruptionStrategy adds corruption.
     return faults.values().stream()
         .flatMap(List::stream)
         .filter(fault -> fault.kind() != CORRUPT)
@@ -261,9 +264,9 @@ record SearchSpace(
     return new SearchSpace(
         given,
         faults,
-        lacksFaults,
+        faultsDisabled,
         diskFaults.stream().filter(other.diskFaults::contains).toList(),
-        tunings,
+        tuningArguments,
         arguments,
         variants.inCommonWith(other.variants),
         maintenance.stream().filter(other.maintenance::contains).toList(),

@@ -46,7 +46,7 @@ public final class SiteCoverage {
       long runs, long calls, List<String> hits, long attempts, long example, long exampleCalls) {
 
     /** Returns the sum of both, with the example of {@code this}. */
-    private Site and(Site other) {
+    private Site merge(Site other) {
       return new Site(
           runs + other.runs,
           calls + other.calls,
@@ -88,20 +88,21 @@ public final class SiteCoverage {
 
   /** Adds a run. Regression runs and branches are left out, because they cannot be examples. */
   void add(HuntedRun run) {
-    if (!run.isFresh() || run.run().sites().isEmpty()) {
+    if (!run.isIndependent() || run.run().sites().isEmpty()) {
       return;
     }
-    Example example = new Example(run.run().foundNothing(), new LinkedHashMap<>(run.drawn()));
+    Example example =
+        new Example(run.run().foundNothing(), new LinkedHashMap<>(run.generatedOptions()));
     examples.put(run.number(), example);
     for (SiteCount count : run.run().sites()) {
-      long most = Collections.max(count.calls().values());
+      long maxCalls = Collections.max(count.calls().values());
       merge(
           count.site().name().toString(),
-          new Site(1, count.total(), List.of(), 0, run.number(), most));
+          new Site(1, count.total(), List.of(), 0, run.number(), maxCalls));
     }
     for (FaultWindow window : FaultWindows.of(run.run().history()).windows()) {
-      if (window.fault().equals(StandardFault.FAILPOINT.word())) {
-        addFailpoint(window, run.drawn().getOrDefault(FaultSettings.FAILPOINT, ""));
+      if (window.fault().equals(StandardFault.FAILPOINT.label())) {
+        addFailpoint(window, run.generatedOptions().getOrDefault(FaultSettings.FAILPOINT, ""));
       }
     }
     dropUnusedExamples();
@@ -111,9 +112,9 @@ public final class SiteCoverage {
    * A failpoint for any rename or sync is no attempt, because it would keep other actions away from
    * the site it hits.
    *
-   * @param aimed the run's {@code --failpoint} option
+   * @param failpointOption the run's {@code --failpoint} option
    */
-  private void addFailpoint(FaultWindow window, String aimed) {
+  private void addFailpoint(FaultWindow window, String failpointOption) {
     FaultAttributes failpoint = window.attributes();
     List<String> hits =
         window.effect() == FaultWindow.Effect.EFFECTIVE
@@ -121,7 +122,8 @@ public final class SiteCoverage {
             : List.of();
     sites.computeIfPresent(
         failpoint.site(),
-        (name, site) -> site.and(new Site(0, 0, hits, aimed.contains(name) ? 1 : 0, 0, 0)));
+        (name, site) ->
+            site.merge(new Site(0, 0, hits, failpointOption.contains(name) ? 1 : 0, 0, 0)));
   }
 
   /** Adds the sites of another shard of the same hunt. */
@@ -138,8 +140,8 @@ public final class SiteCoverage {
         added,
         (known, unused) ->
             example(added).quality() >= example(known).quality()
-                ? added.and(known)
-                : known.and(added));
+                ? added.merge(known)
+                : known.merge(added));
   }
 
   private void dropUnusedExamples() {
@@ -183,7 +185,7 @@ public final class SiteCoverage {
   }
 
   /** Returns the number of sites that runs have reached. */
-  public int seen() {
+  public int reachedCount() {
     return sites().size();
   }
 

@@ -44,7 +44,7 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
   private static final int COLLECTING_RUNS = 6;
 
   /** The share of later runs that are aimed. The others find new scenarios, and so new sites. */
-  private static final double AIMED_SHARE = 0.4;
+  private static final double TARGETED_FRACTION = 0.4;
 
   /** Runs take seconds, so each one tries several sites. */
   private static final int FAILPOINTS_PER_RUN = 3;
@@ -71,7 +71,10 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
     }
     if (space.allows(KILL)) {
       actions.add(Action.CRASH);
-      if (!Scenario.resolve(given).world().spared().contains(SimulatorFault.POWER_LOSS)) {
+      if (!Scenario.resolve(given)
+          .simulatorFaults()
+          .disabled()
+          .contains(SimulatorFault.POWER_LOSS)) {
         actions.add(Action.POWER_LOSS);
       }
     }
@@ -86,10 +89,10 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
   }
 
   /** Returns the options of run {@code number} if it is an aimed run. */
-  Optional<SequencedMap<ScenarioKey<?>, String>> aim(
+  Optional<SequencedMap<ScenarioKey<?>, String>> targetedOptions(
       long number, Seed seed, SiteCoverage coverage) {
     RandomGenerator random = seed.fork("call sites").random();
-    if (number <= COLLECTING_RUNS || random.nextDouble() >= AIMED_SHARE) {
+    if (number <= COLLECTING_RUNS || random.nextDouble() >= TARGETED_FRACTION) {
       return Optional.empty();
     }
     List<Map.Entry<String, Site>> candidates = new ArrayList<>(coverage.sites().entrySet());
@@ -97,7 +100,7 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
     if (candidates.isEmpty()) {
       return Optional.empty();
     }
-    Map.Entry<String, Site> first = take(candidates, SiteSearch::priority, random);
+    Map.Entry<String, Site> first = removeWeighted(candidates, SiteSearch::priority, random);
     Site site = first.getValue();
     SequencedMap<ScenarioKey<?>, String> options =
         new LinkedHashMap<>(coverage.example(site).options());
@@ -111,7 +114,7 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
     failpoints.add(failpoint(first, random));
     candidates.removeIf(other -> other.getValue().example() != site.example());
     while (earlier.isEmpty() && failpoints.size() < FAILPOINTS_PER_RUN && !candidates.isEmpty()) {
-      failpoints.add(failpoint(take(candidates, SiteSearch::priority, random), random));
+      failpoints.add(failpoint(removeWeighted(candidates, SiteSearch::priority, random), random));
     }
     options.putLast(FaultSettings.FAILPOINT, FaultSettings.formatFailpoints(failpoints));
     // The example's seed repeats its fault plan, which a site that is seldom reached may need.
@@ -124,13 +127,13 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
   /** Renames and syncs separate the states of a disk that recovery must handle. */
   private static double priority(Map.Entry<String, Site> entry) {
     Site site = entry.getValue();
-    double ofCall =
+    double callWeight =
         switch (SitePattern.parse(entry.getKey()).call()) {
           case RENAME -> 8;
           case FSYNC -> 4;
           case WRITE, CREATE, UNLINK, RESIZE, SEND -> 1;
         };
-    return ofCall / Math.sqrt((double) site.calls()) / Math.pow(1.0 + site.attempts(), 2);
+    return callWeight / Math.sqrt((double) site.calls()) / Math.pow(1.0 + site.attempts(), 2);
   }
 
   private List<Action> actionsAt(SiteCall call) {
@@ -154,23 +157,26 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
         }
       }
     }
-    Failpoint chosen = take(kinds, kind -> weight(kind, site), random);
-    Duration duration = RunDraft.one(chosen.action() == Action.STALL ? STALLS : DOWNTIMES, random);
+    Failpoint chosen = removeWeighted(kinds, kind -> weight(kind, site), random);
+    Duration duration =
+        RunDraft.pickOne(chosen.action() == Action.STALL ? STALLS : DOWNTIMES, random);
     return new FailpointText(chosen, "", Duration.ZERO, duration);
   }
 
   /** Only a power loss shows whether a file was synced before it was renamed. */
   private static double weight(Failpoint kind, Site site) {
-    boolean isNew = !site.hits().contains(kind.action().word() + " " + kind.timing().word());
+    boolean isNew = !site.hits().contains(kind.action().label() + " " + kind.timing().label());
     boolean testsSync = kind.action() == Action.POWER_LOSS && kind.site().call() == SiteCall.RENAME;
     return (isNew ? 10 : 1) * (testsSync ? 4 : 1);
   }
 
   /** Removes and returns a random element, with a probability in proportion to its weight. */
-  private static <T> T take(List<T> from, ToDoubleFunction<T> weight, RandomGenerator random) {
-    double left = random.nextDouble() * from.stream().mapToDouble(weight).sum();
+  private static <T> T removeWeighted(
+      List<T> from, ToDoubleFunction<T> weight, RandomGenerator random) {
+    double remainingWeight = random.nextDouble() * from.stream().mapToDouble(weight).sum();
     int index = 0;
-    while (index < from.size() - 1 && (left -= weight.applyAsDouble(from.get(index))) >= 0) {
+    while (index < from.size() - 1
+        && (remainingWeight -= weight.applyAsDouble(from.get(index))) >= 0) {
       index++;
     }
     return from.remove(index);

@@ -3,7 +3,7 @@ package dev.faultline.harness.hunt;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -53,7 +53,7 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
   }
 
   private static SystemVariants of(Scenario scenario, Optional<Upgrade> upgrade) {
-    return RunSetup.ask(
+    return RunSetup.querySystem(
         scenario,
         system -> {
           Map<String, Boolean> probed = new HashMap<>();
@@ -127,7 +127,7 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
       try {
         var unused = Scenario.resolve(GivenOptions.NONE.with(key, value));
       } catch (UserError e) {
-        throw new UserError(setting.where(), e.what());
+        throw new UserError(setting.where(), e.problem());
       }
     }
   }
@@ -141,7 +141,10 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
     try {
       List<String> command = new ArrayList<>();
       command.add(
-          system.process(FirstStart.nowhere(system, List.of("n1")), options).words().getFirst());
+          system
+              .process(NodeProvisioning.placeholderAddresses(system, List.of("n1")), options)
+              .words()
+              .getFirst());
       command.add(argument);
       command.addAll(probe);
       return new ExternalCommand(command, PROBE_TIMEOUT).run().exitCode() == 0;
@@ -165,8 +168,8 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
   SystemVariants inCommonWith(SystemVariants other) {
     return new SystemVariants(
         settings.stream()
-            .filter(
-                own -> other.settings.stream().anyMatch(each -> each.names().equals(own.names())))
+            .filter(setting ->
+                other.settings.stream().anyMatch(each -> each.names().equals(setting.names())))
             .toList(),
         snapshotRule.filter(unused -> snapshotRule.equals(other.snapshotRule)));
   }
@@ -175,7 +178,7 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
   public void apply(RunDraft run) {
     for (Setting setting : settings) {
       String name = setting.names().getFirst();
-      String value = RunDraft.one(setting.values(), run.random("variant " + name));
+      String value = RunDraft.pickOne(setting.values(), run.random("variant " + name));
       if (value.equals(Variants.DEFAULT)) {
         continue;
       }
@@ -188,7 +191,7 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
   }
 
   /** Returns the variants among a run's generated options, each as {@code name=value}. */
-  List<String> in(Map<ScenarioKey<?>, String> options, List<String> arguments) {
+  List<String> variantsIn(Map<ScenarioKey<?>, String> options, List<String> arguments) {
     List<String> names =
         Stream.concat(
                 settings.stream().map(setting -> setting.names().getFirst()),

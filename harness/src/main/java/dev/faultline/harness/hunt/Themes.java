@@ -92,12 +92,12 @@ final class Themes implements Strategy {
     run.choose(LoadSettings.DURATION, random, "6s", "6s", "8s");
     run.choose(LoadSettings.CONCURRENCY, random, "2n", "4n", "4n");
     run.choose(ClusterSettings.ELECTION, random, "500ms", "500ms", "1s");
-    run.heartbeats = RunDraft.one(List.of(5, 5, 10), random);
+    run.heartbeatsPerTimeout = RunDraft.pickOne(List.of(5, 5, 10), random);
     List<Theme> weighted = new ArrayList<>();
     THEMES.stream()
         .filter(theme -> theme.applies().test(run))
         .forEach(theme -> weighted.addAll(Collections.nCopies(theme.weight(), theme)));
-    RunDraft.one(weighted, random).configure().accept(run, random);
+    RunDraft.pickOne(weighted, random).configure().accept(run, random);
   }
 
   private static boolean isReplicated(RunDraft run, FaultKind allowedFault) {
@@ -108,7 +108,7 @@ final class Themes implements Strategy {
   private static void crashes(RunDraft run, RandomGenerator random) {
     run.chooseFaults(random, specs(KILL), specs(KILL), specs(KILL, PAUSE), specs(KILL, PARTITION));
     run.choose(FaultSettings.EVERY, random, "1s", "2s");
-    run.choose(FaultSettings.FOR, random, "500ms", "1s");
+    run.choose(FaultSettings.FAULT_DURATION, random, "500ms", "1s");
   }
 
   /**
@@ -124,8 +124,8 @@ final class Themes implements Strategy {
     run.set(ClusterSettings.ELECTION, "200ms");
     run.setFaults(specs(KILL));
     run.set(FaultSettings.EVERY, "700ms");
-    run.set(FaultSettings.FOR, "100ms");
-    run.heartbeats = 5;
+    run.set(FaultSettings.FAULT_DURATION, "100ms");
+    run.heartbeatsPerTimeout = 5;
   }
 
   /** Nodes lose the writes that they have not synced, which a killed process does not. */
@@ -133,7 +133,7 @@ final class Themes implements Strategy {
     run.chooseFaults(
         random, List.of(POWER_CUT), List.of(POWER_CUT), List.of(POWER_CUT, PARTITION.any()));
     run.choose(FaultSettings.EVERY, random, "1s", "2s");
-    run.choose(FaultSettings.FOR, random, "200ms", "500ms");
+    run.choose(FaultSettings.FAULT_DURATION, random, "200ms", "500ms");
     run.set(CommonOptions.READERS, "0");
     run.set(LoadSettings.RATE, "300"); // A power cut matters only while a write is in progress.
     if (run.choosesFaults() && random.nextInt(4) > 0) {
@@ -167,7 +167,7 @@ final class Themes implements Strategy {
         specs(LOSSY, PARTITION),
         specs(PARTITION));
     run.set(FaultSettings.EVERY, "2s");
-    run.choose(FaultSettings.FOR, random, "1s", "2s");
+    run.choose(FaultSettings.FAULT_DURATION, random, "1s", "2s");
   }
 
   /** A node resumes after a pause, and then receives messages that were sent long ago. */
@@ -176,7 +176,7 @@ final class Themes implements Strategy {
     run.choose(CommonOptions.READERS, random, "50", "90");
     run.chooseFaults(random, specs(PAUSE, SLOW), specs(PAUSE, PARTITION), specs(PAUSE, LOSSY));
     run.set(FaultSettings.EVERY, "1s");
-    run.choose(FaultSettings.FOR, random, "700ms", "1s");
+    run.choose(FaultSettings.FAULT_DURATION, random, "700ms", "1s");
     run.choose(LoadSettings.TIMEOUT, random, "1s", "10s");
   }
 
@@ -186,9 +186,9 @@ final class Themes implements Strategy {
     run.chooseFaults(
         random, List.of(KILL.any(), new FaultSpec(SLOW, Target.ALL)), specs(KILL, PARTITION));
     run.set(FaultSettings.EVERY, "500ms");
-    run.set(FaultSettings.FOR, "200ms");
+    run.set(FaultSettings.FAULT_DURATION, "200ms");
     run.set(LoadSettings.DURATION, "4s");
-    run.heartbeats = 5;
+    run.heartbeatsPerTimeout = 5;
   }
 
   private static boolean hasLeases(RunDraft run) {
@@ -213,6 +213,6 @@ final class Themes implements Strategy {
         List.of(LEADER_DISK_STALL),
         List.of(LEADER_DISK_STALL, PAUSE.any()));
     run.set(FaultSettings.EVERY, "8s");
-    run.set(FaultSettings.FOR, "5s");
+    run.set(FaultSettings.FAULT_DURATION, "5s");
   }
 }

@@ -29,19 +29,21 @@ record Triage(List<Identity> unaccepted, List<String> accepted, List<String> war
                 ? file.baseName()
                 : scenario.cluster().system())
             + scenario.cluster().options().deviation().map(" with "::concat).orElse("");
-    List<Identity> open = new ArrayList<>();
+    List<Identity> unaccepted = new ArrayList<>();
     List<String> accepted = new ArrayList<>();
     List<String> warnings = new ArrayList<>();
     for (FindingKind kind : FindingKind.allIn(results)) {
       Identity violation = new Identity(system, scenario.workload(), kind);
-      violation.broadAcceptance(acceptedIds).ifPresent(warnings::add);
-      violation.acceptedAs(acceptedIds).ifPresentOrElse(accepted::add, () -> open.add(violation));
+      violation.broadAcceptanceWarning(acceptedIds).ifPresent(warnings::add);
+      violation
+          .acceptedAs(acceptedIds)
+          .ifPresentOrElse(accepted::add, () -> unaccepted.add(violation));
     }
-    return new Triage(open, accepted.stream().distinct().toList(), warnings);
+    return new Triage(unaccepted, accepted.stream().distinct().toList(), warnings);
   }
 
   /** Returns the violation under which the run is reported, if there is any. */
-  Optional<Identity> open() {
+  Optional<Identity> firstUnaccepted() {
     return unaccepted.stream().findFirst();
   }
 
@@ -51,7 +53,7 @@ record Triage(List<Identity> unaccepted, List<String> accepted, List<String> war
    * a symptom do not, because they are often consequences of the first.
    */
   Triage preferringNew(Set<FindingKind> reported) {
-    if (open().filter(first -> reported.contains(first.kind())).isEmpty()) {
+    if (firstUnaccepted().filter(first -> reported.contains(first.kind())).isEmpty()) {
       return this;
     }
     List<Identity> ordered = new ArrayList<>(unaccepted);

@@ -26,40 +26,40 @@ import org.jspecify.annotations.Nullable;
 final class ClientThread {
 
   /** An operation in progress and the callback for its completion. */
-  private record Underway(Operation operation, Consumer<Completion> onEnd) {}
+  private record InFlight(Operation operation, Consumer<Completion> onComplete) {}
 
   private final Scheduler scheduler;
   private final ClientSource source;
   private final ClientCloser closer;
   private final InterpreterSettings settings;
-  private final int number;
+  private final int threadIndex;
 
   /** Whether this thread switches to the next node after an error. */
-  private boolean roams;
+  private boolean switchesNodes;
 
   /** The offset of the current node from the thread's initial node. */
-  private int moves;
+  private int nodeOffset;
 
   /** The node to which the last operation was redirected, if any. */
   private Optional<String> redirectedTo = Optional.empty();
 
   private boolean closed;
   private @Nullable Client client;
-  private @Nullable TimedCall<Client> opening;
-  private @Nullable Underway underway;
+  private @Nullable TimedCall<Client> pendingOpen;
+  private @Nullable InFlight inFlight;
 
   ClientThread(
       Scheduler scheduler,
       ClientSource source,
       ClientCloser closer,
       InterpreterSettings settings,
-      int number) {
+      int threadIndex) {
     this.scheduler = scheduler;
     this.source = source;
     this.closer = closer;
     this.settings = settings;
-    this.number = number;
-    this.roams = settings.routing() == ClientRouting.ROAMING;
+    this.threadIndex = threadIndex;
+    this.switchesNodes = settings.routing() == ClientRouting.ROAMING;
   }
 
   /**
@@ -67,7 +67,7 @@ final class ClientThread {
    * of the completed operation.
    */
   String node() {
-    return settings.nodeOf(number, moves);
+    return settings.nodeOf(threadIndex, nodeOffset);
   }
 
   /**
@@ -79,27 +79,27 @@ final class ClientThread {
   }
 
   /** Starts opening a client unless one exists or is being opened. */
-  void prepare() {
-    if (client == null && opening == null && !closed) {
-      opening =
-          TimedCall.begin(
+  void ensureClient() {
+    if (client == null && pendingOpen == null && !closed) {
+      pendingOpen =
+          TimedCall.start(
               scheduler,
               settings.openDeadline(),
               "",
               () -> source.factory().open(node()),
-              this::opened,
+              this::onOpened,
               closer::close);
     }
   }
 
-  private void opened(@Nullable Client opened, @Nullable Throwable thrown) {
-    opening = null;
+  private void onOpened(@Nullable Client opened, @Nullable Throwable thrown) {
+    pendingOpen = null;
     client = opened;
-    if (underway != null && opened != null) {
-      send(underway, opened);
-    } else if (underway != null) {
-      end(
-          underway,
+    if (inFlight != null && opened != null) {
+      send(inFlight, opened);
+    } else if (inFlight != null) {
+      complete(
+          inFlight,
           Completion.noClient(
               "no client for "
                   + node()
@@ -109,51 +109,51 @@ final class ClientThread {
     }
   }
 
-  /** Performs {@code operation}, and calls {@code onEnd} in a later task on the loop. */
-  void perform(Operation operation, Consumer<Completion> onEnd) {
-    underway = new Underway(operation, onEnd);
+  /** Performs {@code operation}, and calls {@code onComplete} in a later task on the loop. */
+  void perform(Operation operation, Consumer<Completion> onComplete) {
+    inFlight = new InFlight(operation, onComplete);
     if (client != null) {
-      send(underway, client);
+      send(inFlight, client);
     } else {
-      prepare(); // The operation is sent once the client is open.
+      ensureClient(); // The operation is sent once the client is open.
     }
   }
 
-  private void send(Underway sent, Client to) {
+  private void send(InFlight sent, Client openClient) {
     Operation operation = sent.operation();
-    TimedCall.begin(
+    TimedCall.start(
         scheduler,
         source.operationDeadline(),
         "",
-        () -> to.invoke(operation),
+        () -> openClient.invoke(operation),
         (outcome, thrown) ->
-            end(
+            complete(
                 sent,
                 thrown instanceof OverdueException
-                    ? Completion.deadline(operation, thrown.getMessage())
-                    : Completion.answered(operation, outcome, thrown)));
+                    ? Completion.timedOut(operation, thrown.getMessage())
+                    : Completion.fromResponse(operation, outcome, thrown)));
   }
 
-  private void end(Underway ended, Completion ending) {
-    underway = null;
+  private void complete(InFlight ended, Completion completion) {
+    inFlight = null;
     redirectedTo = client == null ? Optional.empty() : client.redirectedTo();
-    if (ending.spoilsClient()) {
+    if (completion.invalidatesClient()) {
       dropClient();
     }
-    ended.onEnd().accept(ending);
-    if (roams && (ending.spoilsClient() || ending.isTurnedAway())) {
-      moveOn();
+    ended.onComplete().accept(completion);
+    if (switchesNodes && (completion.invalidatesClient() || completion.isRejected())) {
+      switchNode();
     }
-    if (ending.spoilsClient()) {
-      prepare();
+    if (completion.invalidatesClient()) {
+      ensureClient();
     }
   }
 
   /** Discards the current client, if any, so that the next operation uses a new one. */
   void dropClient() {
-    if (opening != null) {
-      opening.giveUp();
-      opening = null;
+    if (pendingOpen != null) {
+      pendingOpen.abandon();
+      pendingOpen = null;
     }
     if (client != null) {
       closer.close(client);
@@ -162,15 +162,15 @@ final class ClientThread {
   }
 
   /** Returns to the thread's initial node with a new connection, and stops switching nodes. */
-  void settle() {
+  void pinToInitialNode() {
     dropClient();
-    roams = false;
-    moves = 0;
+    switchesNodes = false;
+    nodeOffset = 0;
   }
 
-  private void moveOn() {
+  private void switchNode() {
     dropClient();
-    moves = (moves + 1) % settings.nodes().size();
+    nodeOffset = (nodeOffset + 1) % settings.nodes().size();
   }
 
   /**
@@ -179,10 +179,10 @@ final class ClientThread {
    */
   void close() {
     closed = true;
-    boolean unsent = opening != null;
+    boolean unsent = pendingOpen != null;
     dropClient();
-    if (unsent && underway != null) {
-      end(underway, Completion.noClient("the interpreter was closed"));
+    if (unsent && inFlight != null) {
+      complete(inFlight, Completion.noClient("the interpreter was closed"));
     }
   }
 

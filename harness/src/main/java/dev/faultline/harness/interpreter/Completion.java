@@ -21,7 +21,7 @@ record Completion(Outcome outcome) {
    * Returns the completion for a client's response, which may be an outcome, an exception, or
    * neither.
    */
-  static Completion answered(
+  static Completion fromResponse(
       Operation operation, @Nullable Outcome outcome, @Nullable Throwable thrown) {
     if (thrown != null) {
       return defect("the client threw " + thrown);
@@ -52,9 +52,10 @@ record Completion(Outcome outcome) {
    * Returns the completion for an operation that missed its deadline. The outcome is unknown,
    * except that a read counts as failed, since it changes nothing either way.
    */
-  static Completion deadline(Operation operation, @Nullable String patience) {
+  static Completion timedOut(Operation operation, @Nullable String timeoutText) {
     OperationError error =
-        new OperationError(HARNESS_DEADLINE, "no answer from the client within " + patience, false);
+        new OperationError(
+            HARNESS_DEADLINE, "no answer from the client within " + timeoutText, false);
     return new Completion(
         operation.isReadOnly() ? new Outcome.Fail(error) : new Outcome.Info(error));
   }
@@ -81,7 +82,7 @@ record Completion(Outcome outcome) {
    * Returns whether the client must be discarded, because it may still be busy with the operation
    * or is defective.
    */
-  boolean spoilsClient() {
+  boolean invalidatesClient() {
     return isIndeterminate()
         || (outcome instanceof Outcome.Fail(OperationError error)
             && error.code().equals(HARNESS_DEADLINE));
@@ -93,7 +94,7 @@ record Completion(Outcome outcome) {
    * threads of a rejecting node would otherwise be idle more often and take operations away from
    * the others.
    */
-  boolean isTurnedAway() {
+  boolean isRejected() {
     return outcome instanceof Outcome.Fail(OperationError error)
         && error.definite()
         && !error.code().equals(OperationError.COMPARE_FAILED);

@@ -37,10 +37,10 @@ public final class HistoryRecorder implements Recorder {
 
   private final OutputStream out;
   private final Consumer<? super IOException> onFailure;
-  private final BlockingQueue<Event> waiting;
+  private final BlockingQueue<Event> queue;
   private final int halfFull;
   private final Thread writer =
-      Thread.ofPlatform().name("faultline-history").daemon().unstarted(this::write);
+      Thread.ofPlatform().name("faultline-history").daemon().unstarted(this::writeLoop);
 
   private long lastTimeNanos = Long.MIN_VALUE;
   private volatile boolean closing;
@@ -53,7 +53,7 @@ public final class HistoryRecorder implements Recorder {
   private HistoryRecorder(OutputStream out, int capacity, Consumer<? super IOException> onFailure) {
     this.out = out;
     this.onFailure = onFailure;
-    this.waiting = new ArrayBlockingQueue<>(capacity);
+    this.queue = new ArrayBlockingQueue<>(capacity);
     this.halfFull = capacity / 2;
   }
 
@@ -93,8 +93,8 @@ public final class HistoryRecorder implements Recorder {
     }
     if (failure == null) {
       lastTimeNanos = event.timeNanos();
-      Uninterruptibles.putUninterruptibly(waiting, event);
-      if (waiting.size() == halfFull) {
+      Uninterruptibles.putUninterruptibly(queue, event);
+      if (queue.size() == halfFull) {
         LockSupport.unpark(writer);
       }
     }
@@ -110,17 +110,17 @@ public final class HistoryRecorder implements Recorder {
     closing = true;
     LockSupport.unpark(writer);
     Uninterruptibles.joinUninterruptibly(writer);
-    IOException lost = failure;
-    if (lost != null) {
-      throw new IOException("the history is incomplete: " + lost.getMessage(), lost);
+    IOException error = failure;
+    if (error != null) {
+      throw new IOException("the history is incomplete: " + error.getMessage(), error);
     }
   }
 
-  private void write() {
+  private void writeLoop() {
     try (out) {
       for (boolean last = false; !last; ) {
         last = closing; // Everything recorded before the close is already queued.
-        writeWaiting();
+        drainQueue();
         if (!last) {
           LockSupport.parkNanos(FLUSH_NANOS);
         }
@@ -135,9 +135,9 @@ public final class HistoryRecorder implements Recorder {
     }
   }
 
-  private void writeWaiting() throws IOException {
+  private void drainQueue() throws IOException {
     List<Event> events = new ArrayList<>();
-    waiting.drainTo(events);
+    queue.drainTo(events);
     for (Event event : events) {
       HistoryLines.append(text, nextIndex++, event);
       if (text.length() >= CHUNK_CHARS) {
@@ -158,7 +158,7 @@ public final class HistoryRecorder implements Recorder {
   /** Records a write failure, and clears the queue so that the run does not block on it forever. */
   private void fail(IOException e) {
     failure = e;
-    waiting.clear();
+    queue.clear();
     onFailure.accept(e);
   }
 }

@@ -42,7 +42,7 @@ public final class Interpreter {
    * instantly, so its threads would otherwise be idle more often and take operations away from the
    * others.
    */
-  private static final long REST_NANOS = Duration.ofMillis(100).toNanos();
+  private static final long BACKOFF_NANOS = Duration.ofMillis(100).toNanos();
 
   /**
    * The result of running a generator.
@@ -61,10 +61,10 @@ public final class Interpreter {
   private final ThreadSet allThreads;
 
   private Consumer<FinishedOperation> observer = unused -> {};
-  private ThreadSet free;
+  private ThreadSet freeThreads;
   private Processes processes;
   private @Nullable Run run;
-  private boolean closedForGood;
+  private boolean isClosed;
 
   /**
    * Creates an interpreter. No client is opened yet.
@@ -84,7 +84,7 @@ public final class Interpreter {
     this.random = random;
     this.closer = new ClientCloser();
     this.allThreads = ThreadSet.range(0, settings.concurrency());
-    this.free = allThreads;
+    this.freeThreads = allThreads;
     this.processes = Processes.initial(settings.concurrency());
     this.threads = new ClientThread[settings.concurrency()];
     for (int thread = 0; thread < threads.length; thread++) {
@@ -113,15 +113,15 @@ public final class Interpreter {
             new IllegalStateException("another generator is already running"));
         return;
       }
-      if (closedForGood) {
+      if (isClosed) {
         result.completeExceptionally(new IllegalStateException("the interpreter is closed"));
         return;
       }
       run = new Run(generator, result);
       for (ClientThread thread : threads) {
-        thread.prepare();
+        thread.ensureClient();
       }
-      run.requestPump();
+      run.requestPoll();
     });
     return result;
   }
@@ -143,7 +143,7 @@ public final class Interpreter {
    * pins the thread to its initial node. Process numbers do not change.
    */
   public void renewClients() {
-    scheduler.post(() -> free.forEach(thread -> threads[thread].settle()));
+    scheduler.post(() -> freeThreads.forEach(thread -> threads[thread].pinToInitialNode()));
   }
 
   /**
@@ -153,14 +153,14 @@ public final class Interpreter {
   public CompletionStage<@Nullable Void> close(Duration deadline) {
     CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
     scheduler.post(() -> {
-      closedForGood = true;
+      isClosed = true;
       if (run != null) {
         run.finish();
       }
       for (ClientThread thread : threads) {
         thread.close();
       }
-      TimedCall.begin(
+      TimedCall.start(
           scheduler, deadline, "", closer::allClosed, (unused, unused2) -> closed.complete(null));
     });
     return closed;
@@ -171,12 +171,12 @@ public final class Interpreter {
     private final CompletableFuture<Result> result;
     private final SequencedSet<String> keys = new LinkedHashSet<>();
     private @Nullable String clientDefect;
-    private final Runnable pump = this::pump;
+    private final Runnable pollGenerator = this::pollGenerator;
     private Generator generator;
-    private Scheduler.@Nullable Timer wake;
-    private boolean pumpRequested;
+    private Scheduler.@Nullable Timer wakeTimer;
+    private boolean pollRequested;
     private boolean done;
-    private @Nullable Throwable defect;
+    private @Nullable Throwable failure;
 
     Run(Generator generator, CompletableFuture<Result> result) {
       this.generator = generator;
@@ -188,20 +188,20 @@ public final class Interpreter {
      * pending completions be recorded first; otherwise the history would show concurrency that did
      * not exist.
      */
-    void requestPump() {
-      if (!pumpRequested) {
-        pumpRequested = true;
-        scheduler.post(pump);
+    void requestPoll() {
+      if (!pollRequested) {
+        pollRequested = true;
+        scheduler.post(pollGenerator);
       }
     }
 
     // The generator may come from a plugin, and its exceptions must not terminate the loop.
     @SuppressWarnings("CatchThrowable")
-    private void pump() {
-      pumpRequested = false;
-      if (wake != null) {
-        wake.cancel();
-        wake = null;
+    private void pollGenerator() {
+      pollRequested = false;
+      if (wakeTimer != null) {
+        wakeTimer.cancel();
+        wakeTimer = null;
       }
       if (done) {
         return;
@@ -213,7 +213,7 @@ public final class Interpreter {
               when invocation.timeNanos() <= now.nowNanos() -> {
             generator = rest;
             invoke(invocation.thread(), invocation.operation());
-            requestPump();
+            requestPoll();
           }
           case Step.Emit(Invocation invocation, Generator unused) -> wakeAt(invocation.timeNanos());
           case Step.Pending(Generator rest, long untilNanos) -> {
@@ -229,12 +229,12 @@ public final class Interpreter {
 
     private void wakeAt(long timeNanos) {
       if (timeNanos != Long.MAX_VALUE) {
-        wake = scheduler.at(timeNanos, this::requestPump);
+        wakeTimer = scheduler.at(timeNanos, this::requestPoll);
       }
     }
 
     private void invoke(int thread, Operation operation) {
-      if (!free.contains(thread)) {
+      if (!freeThreads.contains(thread)) {
         throw new IllegalStateException(
             "the generator gave " + operation + " to thread " + thread + ", which is not free");
       }
@@ -242,64 +242,66 @@ public final class Interpreter {
       long now = scheduler.nowNanos();
       record(now, thread, process, EventType.INVOKE, operation, operation.value(), null, null);
       keys.addAll(operation.keys());
-      free = free.without(thread);
-      threads[thread].perform(operation, ending -> ended(thread, process, operation, now, ending));
+      freeThreads = freeThreads.without(thread);
+      threads[thread].perform(
+          operation, completion -> onCompleted(thread, process, operation, now, completion));
       generator =
           generator.update(context(), new OperationEvent.Invoked(now, thread, process, operation));
     }
 
     // As for pump().
     @SuppressWarnings("CatchThrowable")
-    private void ended(
-        int thread, int process, Operation operation, long invokedNanos, Completion ending) {
+    private void onCompleted(
+        int thread, int process, Operation operation, long invokedNanos, Completion completion) {
       long now = scheduler.nowNanos();
-      clientDefect = clientDefect == null ? ending.clientDefect() : clientDefect;
-      if (ending.isTurnedAway()) {
-        scheduler.after(REST_NANOS, () -> rested(thread));
+      clientDefect = clientDefect == null ? completion.clientDefect() : clientDefect;
+      if (completion.isRejected()) {
+        scheduler.after(BACKOFF_NANOS, () -> onBackoffExpired(thread));
       } else {
-        free = free.with(thread);
+        freeThreads = freeThreads.with(thread);
       }
-      if (ending.isIndeterminate()) {
+      if (completion.isIndeterminate()) {
         processes = processes.retire(thread);
       }
       try {
-        recordEnd(now, thread, process, operation, ending.outcome());
+        recordCompletion(now, thread, process, operation, completion.outcome());
         observer.accept(
             new FinishedOperation(
                 threads[thread].node(),
                 threads[thread].finalNode(),
                 operation,
-                ending.outcome(),
+                completion.outcome(),
                 invokedNanos,
                 now));
         if (!done) {
           generator =
               generator.update(
                   context(),
-                  new OperationEvent.Completed(now, thread, process, operation, ending.outcome()));
+                  new OperationEvent.Completed(
+                      now, thread, process, operation, completion.outcome()));
         }
       } catch (Throwable thrown) {
         fail(thrown);
       }
-      goOn();
+      continueOrFinish();
     }
 
-    private void rested(int thread) {
-      free = free.with(thread);
-      goOn();
+    private void onBackoffExpired(int thread) {
+      freeThreads = freeThreads.with(thread);
+      continueOrFinish();
     }
 
-    private void goOn() {
+    private void continueOrFinish() {
       if (done) {
         finish();
       } else {
-        requestPump();
+        requestPoll();
       }
     }
 
     private void fail(Throwable thrown) {
-      if (defect == null) {
-        defect = thrown;
+      if (failure == null) {
+        failure = thrown;
       }
       finish();
     }
@@ -307,16 +309,16 @@ public final class Interpreter {
     /** Stops invoking operations, and completes the result once none is in progress. */
     private void finish() {
       done = true;
-      if (wake != null) {
-        wake.cancel();
-        wake = null;
+      if (wakeTimer != null) {
+        wakeTimer.cancel();
+        wakeTimer = null;
       }
-      if (free.size() < allThreads.size() || run != this) {
+      if (freeThreads.size() < allThreads.size() || run != this) {
         return;
       }
       run = null;
-      if (defect != null) {
-        result.completeExceptionally(defect);
+      if (failure != null) {
+        result.completeExceptionally(failure);
       } else {
         result.complete(new Result(keys, clientDefect));
       }
@@ -324,10 +326,11 @@ public final class Interpreter {
   }
 
   private Context context() {
-    return new Context(scheduler.nowNanos(), allThreads, free, processes, random);
+    return new Context(scheduler.nowNanos(), allThreads, freeThreads, processes, random);
   }
 
-  private void recordEnd(long now, int thread, int process, Operation operation, Outcome outcome) {
+  private void recordCompletion(
+      long now, int thread, int process, Operation operation, Outcome outcome) {
     switch (outcome) {
       case Outcome.Ok(Json value, Json.@Nullable Obj meta) ->
           record(now, thread, process, EventType.OK, operation, value, null, meta);

@@ -27,7 +27,7 @@ public record InterpreterSettings(
      */
     ROAMING;
 
-    public String word() {
+    public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -41,8 +41,8 @@ public record InterpreterSettings(
    */
   public record ClientSource(ClientFactory factory, Duration operationDeadline) {}
 
-  /** Returns the node that {@code thread} uses after switching nodes {@code moves} times. */
-  String nodeOf(int thread, int moves) {
-    return nodes.get((thread % nodes.size() + moves) % nodes.size());
+  /** Returns the node that {@code thread} uses after switching nodes {@code nodeOffset} times. */
+  String nodeOf(int thread, int nodeOffset) {
+    return nodes.get((thread % nodes.size() + nodeOffset) % nodes.size());
   }
 }

@@ -15,7 +15,7 @@ final class AffectedMessages {
   private final ActiveFault fault;
   private final Cluster cluster;
   private final List<LinkEffect> effects;
-  private final OptionalLong before;
+  private final OptionalLong initialTotal;
 
   /** Starts counting. */
   AffectedMessages(ActiveFault fault, Cluster cluster) {
@@ -23,20 +23,22 @@ final class AffectedMessages {
     this.cluster = cluster;
     this.effects =
         switch (fault.fault().action().symptom()) {
-          case Symptom.Silence unused -> List.of(LinkEffect.DROP);
+          case Symptom.NoResponse unused -> List.of(LinkEffect.DROP);
           case Symptom.Delay unused -> List.of(LinkEffect.DELAY);
-          case Symptom.Disturbance(Duration stall) ->
+          case Symptom.StallOrReset(Duration stall) ->
               stall.isPositive()
                   ? List.of(LinkEffect.LOSS, LinkEffect.RESET)
                   : List.of(LinkEffect.RESET);
           default -> List.of();
         };
-    this.before = total();
+    this.initialTotal = total();
   }
 
   /** Returns the count so far; empty for other kinds of fault, and in real clusters. */
   OptionalLong count() {
-    return before.isEmpty() ? before : OptionalLong.of(total().orElseThrow() - before.getAsLong());
+    return initialTotal.isEmpty()
+        ? initialTotal
+        : OptionalLong.of(total().orElseThrow() - initialTotal.getAsLong());
   }
 
   private OptionalLong total() {

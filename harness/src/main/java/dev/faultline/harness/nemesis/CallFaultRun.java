@@ -39,7 +39,7 @@ final class CallFaultRun extends Step {
   private final CallFault call;
   private final TargetLookup targets;
   private State state = State.WAITING;
-  private boolean overtime;
+  private boolean isExtended;
   private CallInjector.@Nullable Trap trap;
 
   /** The kill of the caller, once a crash has hit. */
@@ -67,19 +67,19 @@ final class CallFaultRun extends Step {
         context
             .access
             .cluster
-            .calls()
+            .callInjector()
             .orElseThrow()
             .arm(call, fault.links().keySet(), () -> context.access.loop.post(this::onHit));
-    setTimer(step.duration(), this::timeIsUp);
-    context.triggers.observed(new Trigger.FaultStarted(step.id()));
+    setTimer(step.duration(), this::onDurationElapsed);
+    context.triggers.onEvent(new Trigger.FaultStarted(step.id()));
   }
 
-  private void timeIsUp() {
+  private void onDurationElapsed() {
     if (state == State.ARMED
-        && !overtime
+        && !isExtended
         && !context.effectiveKinds.contains(step.fault().kind())) {
-      overtime = true;
-      setTimer(step.duration(), this::timeIsUp);
+      isExtended = true;
+      setTimer(step.duration(), this::onDurationElapsed);
     } else {
       remove();
     }
@@ -106,12 +106,12 @@ final class CallFaultRun extends Step {
             step.id(), new Fault(StandardFault.KILL, Target.ONE, caller), caller, Map.of(), false);
     context.reconciler.add(
         kill,
-        settled -> {
-          reportInjectionErrors(settled);
-          if (settled.errors().isEmpty()) {
+        result -> {
+          reportInjectionErrors(result);
+          if (result.errors().isEmpty()) {
             confirm(hit);
           } else {
-            record = record.with(Effect.INEFFECTIVE, settled.errors().getFirst());
+            record = record.with(Effect.INEFFECTIVE, result.errors().getFirst());
           }
         });
   }
@@ -119,7 +119,7 @@ final class CallFaultRun extends Step {
   private void confirm(Hit hit) {
     String caller = hit.link().from();
     String callee = hit.link().to();
-    String what =
+    String description =
         switch (call.effect()) {
           case LOSE_REPLY -> "reply from %s to %s lost".formatted(callee, caller);
           case FAIL -> "call from %s to %s failed".formatted(caller, callee);
@@ -134,9 +134,9 @@ final class CallFaultRun extends Step {
             step.fault(),
             kill == null ? List.of(caller, callee) : List.of(caller),
             Effect.EFFECTIVE,
-            what + (hit.request().isEmpty() ? "" : " (request: " + hit.request() + ")"));
+            description + (hit.request().isEmpty() ? "" : " (request: " + hit.request() + ")"));
     context.effectiveKinds.add(step.fault().kind());
-    context.log.placed(step.id());
+    context.log.applied(step.id());
   }
 
   private void remove() {
@@ -146,9 +146,9 @@ final class CallFaultRun extends Step {
     }
     armed.disarm();
     if (state == State.ARMED) { // The notification of a hit may still be on its way.
-      Optional<Hit> late = armed.hit();
-      if (late.isPresent() && call.effect() != CallFault.Effect.CRASH) {
-        confirm(late.get());
+      Optional<Hit> lateHit = armed.hit();
+      if (lateHit.isPresent() && call.effect() != CallFault.Effect.CRASH) {
+        confirm(lateHit.get());
       } else {
         record =
             record.with(
@@ -165,8 +165,8 @@ final class CallFaultRun extends Step {
     }
     context.reconciler.remove(
         killed,
-        settled -> {
-          reportRemovalErrors(settled);
+        result -> {
+          reportRemovalErrors(result);
           reportStopped();
           new HealCheck(
                   context,

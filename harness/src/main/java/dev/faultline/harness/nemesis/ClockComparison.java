@@ -15,7 +15,7 @@ import java.util.Optional;
 final class ClockComparison {
 
   private final ClockState expected;
-  private final Map<String, ClockReading> since = new HashMap<>();
+  private final Map<String, ClockReading> referenceReadings = new HashMap<>();
 
   /** Creates a comparison with {@code expected}, the intended faulty clock state. */
   ClockComparison(ClockState expected) {
@@ -28,34 +28,35 @@ final class ClockComparison {
    */
   Optional<String> contradiction(String node, ClockReading reading) {
     if (!expected.ahead().isZero()) {
-      return isAhead(reading.wallAhead())
+      return matchesOffset(reading.wallOffset())
           ? Optional.empty()
-          : Optional.of("the wall clock of " + node + " was " + words(reading.wallAhead()));
+          : Optional.of(
+              "the wall clock of " + node + " was " + describeOffset(reading.wallOffset()));
     }
-    ClockReading earlier = since.putIfAbsent(node, reading);
+    ClockReading earlier = referenceReadings.putIfAbsent(node, reading);
     if (earlier == null) {
       return Optional.of("the clock of " + node + " was read only once");
     }
     double rate = reading.rateSince(earlier);
-    double off = (rate - 1) * Math.signum(expected.rate() - 1);
+    double drift = (rate - 1) * Math.signum(expected.rate() - 1);
     double error = reading.rateErrorSince(earlier);
-    double enough = Math.abs(expected.rate() - 1) / 2;
-    if (off - error >= enough) {
+    double minDrift = Math.abs(expected.rate() - 1) / 2;
+    if (drift - error >= minDrift) {
       return Optional.empty();
     }
-    if (off + error < enough) {
-      since.put(node, reading); // The earlier reading may predate the fault.
+    if (drift + error < minDrift) {
+      referenceReadings.put(node, reading); // The earlier reading may predate the fault.
     }
     return Optional.of(
         String.format(Locale.ROOT, "the clock of %s went %.2f times as fast", node, rate));
   }
 
-  private boolean isAhead(Duration seen) {
-    return seen.isNegative() == expected.ahead().isNegative()
-        && seen.abs().multipliedBy(2).compareTo(expected.ahead().abs()) >= 0;
+  private boolean matchesOffset(Duration observed) {
+    return observed.isNegative() == expected.ahead().isNegative()
+        && observed.abs().multipliedBy(2).compareTo(expected.ahead().abs()) >= 0;
   }
 
-  private static String words(Duration ahead) {
+  private static String describeOffset(Duration ahead) {
     return ahead.abs().toMillis() + " ms " + (ahead.isNegative() ? "behind" : "ahead");
   }
 }

@@ -2,7 +2,6 @@ package dev.faultline.harness.nemesis;
 
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
-import dev.faultline.harness.loop.TimedCall.Answer;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.Link;
@@ -53,9 +52,10 @@ final class ClusterAccess {
         : roles.of(node).reportsLeader();
   }
 
-  /** Calls the cluster with a deadline, and passes the outcome to {@code answer} on the loop. */
-  <T> void call(Supplier<CompletionStage<T>> call, Duration deadline, Answer<T> answer) {
-    TimedCall.begin(loop, deadline, "no answer within ", call, answer);
+  /** Calls the cluster with a deadline, and passes the outcome to {@code callback} on the loop. */
+  <T> void call(
+      Supplier<CompletionStage<T>> call, Duration deadline, TimedCall.Callback<T> callback) {
+    TimedCall.start(loop, deadline, "no answer within ", call, callback);
   }
 
   CompletionStage<Long> probe(Link link, int payloadBytes) {

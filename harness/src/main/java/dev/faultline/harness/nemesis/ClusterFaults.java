@@ -45,18 +45,19 @@ public final class ClusterFaults implements CustomFaults {
   private static final int MAX_POLLS = 15;
 
   /** The key that stands in for the node name of a cluster-wide fault. */
-  private static final String EVERYWHERE = "";
+  private static final String CLUSTER_WIDE = "";
 
   private final Scheduler loop;
   private final ManagedCluster cluster;
   private final Consumer<String> ledger;
-  private final Map<CustomFault, Known> known = new LinkedHashMap<>();
+  private final Map<CustomFault, RegisteredFault> registry = new LinkedHashMap<>();
 
   /** A custom fault and the locations where it is active. */
-  private record Known(FaultProvider provider, OfferedFault offer, Map<String, Place> places) {}
+  private record RegisteredFault(
+      FaultProvider provider, OfferedFault offer, Map<String, Injection> injections) {}
 
   /** A location where a fault is active: one node, or the whole cluster. */
-  private static final class Place {
+  private static final class Injection {
 
     /** The affected nodes. The first is the one through which the fault was started. */
     final List<String> nodes;
@@ -65,12 +66,12 @@ public final class ClusterFaults implements CustomFaults {
     String failure = "";
 
     /** Whether the fault has expired but could not be ended because the node was down. */
-    boolean isLeft;
+    boolean needsCleanup;
 
     /** The fault's ledger entry; null if it has none. */
-    @Nullable String note;
+    @Nullable String ledgerEntry;
 
-    Place(List<String> nodes) {
+    Injection(List<String> nodes) {
       this.nodes = new ArrayList<>(nodes);
     }
   }
@@ -92,7 +93,7 @@ public final class ClusterFaults implements CustomFaults {
     this.ledger = ledger;
     for (FaultProvider provider : providers) {
       OfferedFault offer = offer(provider, platform, system);
-      known.put(offer.fault(), new Known(provider, offer, new TreeMap<>()));
+      registry.put(offer.fault(), new RegisteredFault(provider, offer, new TreeMap<>()));
     }
   }
 
@@ -116,10 +117,10 @@ public final class ClusterFaults implements CustomFaults {
         provider.description(),
         provider instanceof Maintenance ? Reach.NODE : provider.reach(),
         provider.mayCrashNodes(),
-        refusal(provider, platform, system));
+        unsupportedReason(provider, platform, system));
   }
 
-  private static Optional<String> refusal(
+  private static Optional<String> unsupportedReason(
       FaultProvider provider, Platform platform, SystemUnderTest system) {
     if (platform == Platform.IN_PROCESS_SIMULATOR) {
       return Optional.of("nothing from outside reaches the simulated nodes of " + system.name());
@@ -127,53 +128,56 @@ public final class ClusterFaults implements CustomFaults {
     if (platform == Platform.EXISTING && provider instanceof Maintenance) {
       return Optional.of("maintenance would affect other applications on an existing cluster");
     }
-    return provider.refusal(platform.kind().word());
+    return provider.refusal(platform.kind().label());
   }
 
   @Override
   public boolean isMaintenance(CustomFault fault) {
-    Known of = known.get(fault);
-    return of != null && of.provider() instanceof Maintenance;
+    RegisteredFault registered = registry.get(fault);
+    return registered != null && registered.provider() instanceof Maintenance;
   }
 
   @Override
   public CompletionStage<Void> perform(CustomFault operation, String node) {
-    Known of = Objects.requireNonNull(known.get(operation), operation.word());
-    return reached(of, List.of(node))
-        .thenCompose(target -> cluster.maintain((Maintenance) of.provider(), target))
+    RegisteredFault registered = Objects.requireNonNull(registry.get(operation), operation.label());
+    return firstRunningNode(registered, List.of(node))
+        .thenCompose(target -> cluster.maintain((Maintenance) registered.provider(), target))
         .thenRun(() -> {});
   }
 
   @Override
   public List<OfferedFault> offers() {
-    return known.values().stream().map(Known::offer).toList();
+    return registry.values().stream().map(RegisteredFault::offer).toList();
   }
 
   @Override
   public CompletionStage<Void> apply(CustomFault fault, Set<String> nodes) {
-    Known of = Objects.requireNonNull(known.get(fault), fault.word());
-    Map<String, List<String>> wanted = new TreeMap<>();
-    if (of.offer().reach() != Reach.CLUSTER) {
-      nodes.forEach(node -> wanted.put(node, List.of(node)));
+    RegisteredFault registered = Objects.requireNonNull(registry.get(fault), fault.label());
+    Map<String, List<String>> desired = new TreeMap<>();
+    if (registered.offer().reach() != Reach.CLUSTER) {
+      nodes.forEach(node -> desired.put(node, List.of(node)));
     } else if (!nodes.isEmpty()) {
-      wanted.put(EVERYWHERE, cluster.nodes().stream().filter(nodes::contains).toList());
+      desired.put(CLUSTER_WIDE, cluster.nodes().stream().filter(nodes::contains).toList());
     }
     List<CompletableFuture<String>> actions = new ArrayList<>();
-    for (String name : List.copyOf(of.places().keySet())) {
-      if (!wanted.containsKey(name)) {
-        actions.add(failure(end(of, name)));
+    for (String name : List.copyOf(registered.injections().keySet())) {
+      if (!desired.containsKey(name)) {
+        actions.add(failureMessage(end(registered, name)));
       }
     }
-    wanted.forEach((name, where) -> {
-      Place place = of.places().get(name);
-      if (place == null || place.isLeft) {
-        actions.add(failure(begin(of, name, new Place(where))));
+    desired.forEach((name, targets) -> {
+      Injection injection = registered.injections().get(name);
+      if (injection == null || injection.needsCleanup) {
+        actions.add(failureMessage(begin(registered, name, new Injection(targets))));
       }
     });
     return CompletableFuture.allOf(actions.toArray(CompletableFuture[]::new))
         .thenRun(() -> {
           List<String> failures =
-              actions.stream().map(CompletableFuture::join).filter(why -> !why.isEmpty()).toList();
+              actions.stream()
+                  .map(CompletableFuture::join)
+                  .filter(reason -> !reason.isEmpty())
+                  .toList();
           if (!failures.isEmpty()) {
             throw new FaultFailedException(String.join("; ", failures));
           }
@@ -185,37 +189,38 @@ public final class ClusterFaults implements CustomFaults {
 
     private static final long serialVersionUID = 1L;
 
-    FaultFailedException(String what) {
-      super(what);
+    FaultFailedException(String message) {
+      super(message);
     }
   }
 
-  private static CompletableFuture<String> failure(CompletionStage<?> act) {
-    return act.handle((unused, error) -> error == null ? "" : StageFailure.words(error))
+  private static CompletableFuture<String> failureMessage(CompletionStage<?> action) {
+    return action
+        .handle((unused, error) -> error == null ? "" : StageFailure.message(error))
         .toCompletableFuture();
   }
 
-  private CompletionStage<?> begin(Known of, String name, Place place) {
-    of.places().put(name, place);
-    return mayEnd(of, place, true)
-        .thenCompose(unused -> reached(of, place.nodes))
+  private CompletionStage<?> begin(RegisteredFault registered, String name, Injection injection) {
+    registered.injections().put(name, injection);
+    return setExitAllowed(registered, injection, true)
+        .thenCompose(unused -> firstRunningNode(registered, injection.nodes))
         .thenCompose(node -> {
           if (!node.runs()) {
             throw new FaultFailedException(node.name() + " does not run");
           }
-          place.nodes.remove(node.name());
-          place.nodes.addFirst(node.name());
-          return timed(
-              of,
+          injection.nodes.remove(node.name());
+          injection.nodes.addFirst(node.name());
+          return runWithTimeout(
+              registered,
               () -> {
-                note(of, place, node);
-                of.provider().begin(node);
+                recordInLedger(registered, injection, node);
+                registered.provider().begin(node);
                 return true;
               });
         })
         .whenComplete((unused, error) -> {
           if (error != null) {
-            place.failure = StageFailure.words(error);
+            injection.failure = StageFailure.message(error);
           }
         });
   }
@@ -224,24 +229,29 @@ public final class ClusterFaults implements CustomFaults {
    * Writes the command that ends the fault after a harness crash, if any, to the ledger. Called
    * before the fault starts.
    */
-  private void note(Known of, Place place, FaultedNode node) throws Exception {
-    List<String> command = of.provider().endAfterCrash(node);
+  private void recordInLedger(RegisteredFault registered, Injection injection, FaultedNode node)
+      throws Exception {
+    List<String> command = registered.provider().endAfterCrash(node);
     if (!command.isEmpty()) {
-      place.note = FaultSweeper.note(of.provider().name(), node.name(), command);
-      ledger.accept(place.note);
+      injection.ledgerEntry =
+          FaultSweeper.ledgerEntry(registered.provider().name(), node.name(), command);
+      ledger.accept(injection.ledgerEntry);
     }
   }
 
-  private CompletionStage<?> end(Known of, String name) {
-    Place place = Objects.requireNonNull(of.places().get(name));
-    return reached(of, place.nodes)
-        .thenCompose(node -> of.offer().mayCrashNodes() ? restart(of, place, node) : end(of, node))
+  private CompletionStage<?> end(RegisteredFault registered, String name) {
+    Injection injection = Objects.requireNonNull(registered.injections().get(name));
+    return firstRunningNode(registered, injection.nodes)
+        .thenCompose(node ->
+            registered.offer().mayCrashNodes()
+                ? endByKilling(registered, injection, node)
+                : end(registered, node))
         .thenAccept(isOver -> {
-          place.isLeft = !isOver;
+          injection.needsCleanup = !isOver;
           if (isOver) {
-            of.places().remove(name, place);
-            if (place.note != null) {
-              ledger.accept(RunLedger.OVER + place.note);
+            registered.injections().remove(name, injection);
+            if (injection.ledgerEntry != null) {
+              ledger.accept(RunLedger.REMOVED_PREFIX + injection.ledgerEntry);
             }
           }
         });
@@ -251,12 +261,13 @@ public final class ClusterFaults implements CustomFaults {
    * Ends a fault that may crash nodes by killing them, which clears the fault even if the provider
    * could not end it.
    */
-  private CompletionStage<Boolean> restart(Known of, Place place, FaultedNode node) {
+  private CompletionStage<Boolean> endByKilling(
+      RegisteredFault registered, Injection injection, FaultedNode node) {
     CompletionStage<Boolean> ended =
-        node.runs() ? ended(of, node) : CompletableFuture.completedFuture(false);
+        node.runs() ? tryEnd(registered, node) : CompletableFuture.completedFuture(false);
     return ended
-        .thenCompose(unused -> each(of, place, cluster::kill))
-        .thenCompose(unused -> mayEnd(of, place, false))
+        .thenCompose(unused -> forEachNode(registered, injection, cluster::kill))
+        .thenCompose(unused -> setExitAllowed(registered, injection, false))
         .thenApply(unused -> true);
   }
 
@@ -264,33 +275,33 @@ public final class ClusterFaults implements CustomFaults {
    * Ends the fault on {@code node}, and completes with whether it is over. For a node that is down,
    * this is repeated after it restarts.
    */
-  private CompletionStage<Boolean> end(Known of, FaultedNode node) {
-    return ended(of, node)
-        .thenCompose(hasEnded -> isOver(of, node, hasEnded, MAX_POLLS))
+  private CompletionStage<Boolean> end(RegisteredFault registered, FaultedNode node) {
+    return tryEnd(registered, node)
+        .thenCompose(hasEnded -> awaitCleared(registered, node, hasEnded, MAX_POLLS))
         .thenCompose(isOver ->
             isOver || !node.runs()
                 ? CompletableFuture.completedFuture(isOver)
-                : forceEnd(of, node));
+                : forceEnd(registered, node));
   }
 
-  private CompletionStage<Boolean> ended(Known of, FaultedNode node) {
-    return timed(
-            of,
+  private CompletionStage<Boolean> tryEnd(RegisteredFault registered, FaultedNode node) {
+    return runWithTimeout(
+            registered,
             () -> {
-              of.provider().end(node);
+              registered.provider().end(node);
               return true;
             })
         .exceptionally(unused -> false);
   }
 
-  private CompletionStage<Boolean> forceEnd(Known of, FaultedNode node) {
-    return timed(
-            of,
+  private CompletionStage<Boolean> forceEnd(RegisteredFault registered, FaultedNode node) {
+    return runWithTimeout(
+            registered,
             () -> {
-              of.provider().forceEnd(node);
+              registered.provider().forceEnd(node);
               return true;
             })
-        .thenCompose(hasEnded -> isOver(of, node, hasEnded, MAX_POLLS))
+        .thenCompose(hasEnded -> awaitCleared(registered, node, hasEnded, MAX_POLLS))
         .thenApply(isOver -> {
           if (!isOver) {
             throw new FaultFailedException("it still shows at " + node.name());
@@ -303,69 +314,87 @@ public final class ClusterFaults implements CustomFaults {
    * Polls until the fault's effect has disappeared, which may take a moment. A fault without a
    * probe is over if it was ended successfully.
    */
-  private CompletionStage<Boolean> isOver(Known of, FaultedNode node, boolean hasEnded, int looks) {
-    return timed(of, () -> of.provider().hasEffect(node))
+  private CompletionStage<Boolean> awaitCleared(
+      RegisteredFault registered, FaultedNode node, boolean hasEnded, int pollsLeft) {
+    return runWithTimeout(registered, () -> registered.provider().hasEffect(node))
         .exceptionally(unused -> Optional.of(false))
-        .thenCompose(shows ->
-            shows.orElse(false) && looks > 1
-                ? CompletableFuture.supplyAsync(() -> looks - 1, this::soon)
-                    .thenCompose(left -> isOver(of, node, hasEnded, left))
-                : CompletableFuture.completedFuture(shows.map(effect -> !effect).orElse(hasEnded)));
+        .thenCompose(hasEffect ->
+            hasEffect.orElse(false) && pollsLeft > 1
+                ? CompletableFuture.supplyAsync(() -> pollsLeft - 1, this::runAfterPollInterval)
+                    .thenCompose(left -> awaitCleared(registered, node, hasEnded, left))
+                : CompletableFuture.completedFuture(
+                    hasEffect.map(effect -> !effect).orElse(hasEnded)));
   }
 
-  private void soon(Runnable task) {
+  private void runAfterPollInterval(Runnable task) {
     loop.after(POLL_INTERVAL.toNanos(), task);
   }
 
-  private CompletionStage<?> mayEnd(Known of, Place place, boolean may) {
-    return of.offer().mayCrashNodes()
-        ? each(of, place, node -> cluster.mayEnd(node, of.provider().name(), may))
+  private CompletionStage<?> setExitAllowed(
+      RegisteredFault registered, Injection injection, boolean allowed) {
+    return registered.offer().mayCrashNodes()
+        ? forEachNode(
+            registered,
+            injection,
+            node -> cluster.setExitAllowed(node, registered.provider().name(), allowed))
         : CompletableFuture.completedFuture(null);
   }
 
-  private CompletionStage<?> each(
-      Known of, Place place, Function<String, CompletionStage<Void>> act) {
+  private CompletionStage<?> forEachNode(
+      RegisteredFault registered,
+      Injection injection,
+      Function<String, CompletionStage<Void>> action) {
     return CompletableFuture.allOf(
-        place.nodes.stream()
-            .map(node -> call(of, () -> act.apply(node)))
+        injection.nodes.stream()
+            .map(node -> call(registered, () -> action.apply(node)))
             .toArray(CompletableFuture[]::new));
   }
 
   /**
-   * Completes with the first running node in {@code among}, or the last node if none is running.
+   * Completes with the first running node in {@code candidates}, or the last node if none is
+   * running.
    */
-  private CompletionStage<FaultedNode> reached(Known of, List<String> among) {
-    return call(of, () -> cluster.faulted(among.getFirst()))
+  private CompletionStage<FaultedNode> firstRunningNode(
+      RegisteredFault registered, List<String> candidates) {
+    return call(registered, () -> cluster.faultTarget(candidates.getFirst()))
         .thenCompose(node ->
-            node.runs() || among.size() == 1
+            node.runs() || candidates.size() == 1
                 ? CompletableFuture.completedFuture(node)
-                : reached(of, List.copyOf(among.subList(1, among.size()))));
+                : firstRunningNode(
+                    registered, List.copyOf(candidates.subList(1, candidates.size()))));
   }
 
-  private <T> CompletionStage<T> timed(Known of, Callable<T> task) {
-    return call(of, () -> cluster.carryOut(task));
+  private <T> CompletionStage<T> runWithTimeout(RegisteredFault registered, Callable<T> task) {
+    return call(registered, () -> cluster.runBlocking(task));
   }
 
   /** Calls the cluster with a deadline. The result completes on the event loop. */
-  private <T> CompletableFuture<T> call(Known of, Supplier<CompletionStage<T>> task) {
-    return TimedCall.within(loop, ACTION_TIMEOUT, of.provider().name(), task);
+  private <T> CompletableFuture<T> call(
+      RegisteredFault registered, Supplier<CompletionStage<T>> task) {
+    return TimedCall.withTimeout(loop, ACTION_TIMEOUT, registered.provider().name(), task);
   }
 
   @Override
-  public CompletionStage<Sight> poll(CustomFault fault, String node) {
-    Known of = Objects.requireNonNull(known.get(fault), fault.word());
-    Place place = of.places().get(of.offer().reach() == Reach.CLUSTER ? EVERYWHERE : node);
-    if (place == null || !place.failure.isEmpty()) {
-      String why = place == null ? "it is over" : "it did not begin: " + place.failure;
-      return CompletableFuture.completedFuture(new Sight(false, why));
+  public CompletionStage<ProbeResult> poll(CustomFault fault, String node) {
+    RegisteredFault registered = Objects.requireNonNull(registry.get(fault), fault.label());
+    Injection injection =
+        registered
+            .injections()
+            .get(registered.offer().reach() == Reach.CLUSTER ? CLUSTER_WIDE : node);
+    if (injection == null || !injection.failure.isEmpty()) {
+      String reason = injection == null ? "it is over" : "it did not begin: " + injection.failure;
+      return CompletableFuture.completedFuture(new ProbeResult(false, reason));
     }
-    return reached(of, place.nodes)
-        .thenCompose(seen -> timed(of, () -> of.provider().hasEffect(seen)))
-        .handle((shows, error) ->
+    return firstRunningNode(registered, injection.nodes)
+        .thenCompose(
+            target -> runWithTimeout(registered, () -> registered.provider().hasEffect(target)))
+        .handle((hasEffect, error) ->
             error != null
-                ? new Sight(false, "its probe does not show it: " + StageFailure.words(error))
-                : shows
-                    .map(effect -> new Sight(effect, effect ? "" : "its probe does not show it"))
-                    .orElse(new Sight(true, "it began; no probe tells more")));
+                ? new ProbeResult(
+                    false, "its probe does not show it: " + StageFailure.message(error))
+                : hasEffect
+                    .map(effect ->
+                        new ProbeResult(effect, effect ? "" : "its probe does not show it"))
+                    .orElse(new ProbeResult(true, "it began; no probe tells more")));
   }
 }

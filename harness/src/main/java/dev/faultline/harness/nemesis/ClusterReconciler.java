@@ -1,7 +1,7 @@
 package dev.faultline.harness.nemesis;
 
 import dev.faultline.harness.loop.StageFailure;
-import dev.faultline.harness.nemesis.Reconciler.Settled;
+import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.DiskState;
@@ -39,7 +39,7 @@ final class ClusterReconciler {
   /**
    * For each custom fault used so far, the reconciler of the set of nodes on which it is active.
    */
-  private final Map<CustomFault, Reconciler<Set<String>>> custom = new LinkedHashMap<>();
+  private final Map<CustomFault, Reconciler<Set<String>>> customReconcilers = new LinkedHashMap<>();
 
   private ActiveFaults faults = ActiveFaults.NONE;
 
@@ -51,8 +51,8 @@ final class ClusterReconciler {
     this.links =
         new Reconciler<>(
             Map.of(),
-            (states, then) ->
-                act("links could not be shaped", () -> cluster.shapeLinks(states), then));
+            (states, onDone) ->
+                callCluster("links could not be shaped", () -> cluster.shapeLinks(states), onDone));
   }
 
   /** The reconcilers of one node. */
@@ -71,42 +71,42 @@ final class ClusterReconciler {
       network =
           new Reconciler<>(
               true,
-              (plugged, then) ->
-                  act(
+              (plugged, onDone) ->
+                  callCluster(
                       name + (plugged ? ": plugging in failed" : ": unplugging failed"),
-                      () -> plugged ? cluster.plugIn(name) : cluster.unplug(name),
-                      then));
+                      () -> plugged ? cluster.reconnect(name) : cluster.disconnect(name),
+                      onDone));
       clock =
           new Reconciler<>(
-              ClockState.RIGHT,
-              (state, then) ->
-                  act(
+              ClockState.NORMAL,
+              (state, onDone) ->
+                  callCluster(
                       name + ": setting its clocks failed",
                       () -> cluster.setClock(name, state),
-                      then));
+                      onDone));
       disk =
           new Reconciler<>(
-              DiskState.GOOD,
-              (state, then) ->
-                  act(
+              DiskState.HEALTHY,
+              (state, onDone) ->
+                  callCluster(
                       name + ": setting its disk failed",
                       () -> cluster.setDisk(name, state),
-                      then));
+                      onDone));
     }
 
     /**
      * Reconciles the node's disk. A node that exited because of a disk fault is restarted once the
      * disk works again.
      */
-    void reconcileDisk(Consumer<Settled> then) {
+    void reconcileDisk(Consumer<ReconcileResult> onDone) {
       disk.reconcileTo(
           faults.disk(name),
-          settled -> {
+          result -> {
             NodeCondition condition = faults.condition(name);
-            if (condition == NodeCondition.RUNNING && faults.disk(name).refuses()) {
-              then.accept(settled);
+            if (condition == NodeCondition.RUNNING && faults.disk(name).returnsErrors()) {
+              onDone.accept(result);
             } else {
-              reconcileProcess(also -> then.accept(settled.and(also)));
+              reconcileProcess(next -> onDone.accept(result.merge(next)));
             }
           });
     }
@@ -114,12 +114,12 @@ final class ClusterReconciler {
     /**
      * Reconciles the node's process. It is not restarted while a fault that may crash it is active.
      */
-    void reconcileProcess(Consumer<Settled> then) {
+    void reconcileProcess(Consumer<ReconcileResult> onDone) {
       NodeCondition condition = faults.condition(name);
       if (condition == NodeCondition.RUNNING && faults.mayHaveCrashed(name)) {
-        then.accept(Settled.OK);
+        onDone.accept(ReconcileResult.OK);
       } else {
-        process.reconcileTo(condition, then);
+        process.reconcileTo(condition, onDone);
       }
     }
   }
@@ -128,133 +128,143 @@ final class ClusterReconciler {
     return faults;
   }
 
-  void add(ActiveFault fault, Consumer<Settled> then) {
+  void add(ActiveFault fault, Consumer<ReconcileResult> onDone) {
     faults = faults.with(fault);
-    reconcile(fault, then);
+    reconcile(fault, onDone);
   }
 
-  void remove(ActiveFault fault, Consumer<Settled> then) {
+  void remove(ActiveFault fault, Consumer<ReconcileResult> onDone) {
     faults = faults.without(fault.id());
-    reconcile(fault, then);
+    reconcile(fault, onDone);
   }
 
   /** Removes all faults, and reconciles every node and link without relying on cached state. */
-  void clear(Consumer<Settled> then) {
+  void clear(Consumer<ReconcileResult> onDone) {
     faults = ActiveFaults.NONE;
-    nodes.forEach(node -> node.actuator.forget());
+    nodes.forEach(node -> node.actuator.invalidateCache());
     // Nodes must be running again before custom faults are ended on them.
     reconcile(
         null,
-        settled -> {
-          List<Consumer<Consumer<Settled>>> requests = new ArrayList<>();
-          custom
+        result -> {
+          List<Consumer<Consumer<ReconcileResult>>> requests = new ArrayList<>();
+          customReconcilers
               .keySet()
               .forEach(fault -> requests.add(done -> reconcileCustom(fault, nodes, done)));
-          gather(requests, also -> then.accept(settled.and(also)));
+          gather(requests, next -> onDone.accept(result.merge(next)));
         });
   }
 
   /**
    * Reconciles a custom fault with the active set, and restarts the nodes that it may have crashed.
    */
-  private void reconcileCustom(CustomFault fault, List<Node> touched, Consumer<Settled> then) {
-    custom
+  private void reconcileCustom(
+      CustomFault fault, List<Node> affected, Consumer<ReconcileResult> onDone) {
+    customReconcilers
         .computeIfAbsent(
             fault,
             unused ->
                 new Reconciler<>(
                     Set.of(),
-                    (where, done) ->
-                        act(
-                            fault.word(),
+                    (targets, done) ->
+                        callCluster(
+                            fault.label(),
                             ClusterAccess.LONG_ACTION_TIMEOUT,
-                            () -> access.customFaults.apply(fault, where),
+                            () -> access.customFaults.apply(fault, targets),
                             done)))
         .reconcileTo(
             faults.nodesOf(fault),
-            settled -> {
+            result -> {
               boolean mayCrashNodes =
                   access.customFaults.offer(fault).filter(OfferedFault::mayCrashNodes).isPresent();
               gather(
-                  touched.stream()
+                  affected.stream()
                       .filter(unused -> mayCrashNodes)
-                      .<Consumer<Consumer<Settled>>>map(node -> node::reconcileProcess)
+                      .<Consumer<Consumer<ReconcileResult>>>map(node -> node::reconcileProcess)
                       .toList(),
-                  also -> then.accept(settled.and(also)));
+                  next -> onDone.accept(result.merge(next)));
             });
   }
 
   /**
-   * Requests the desired state for each part of the cluster that {@code touched} affects. Requests
-   * follow the cluster's node order, so that the same plan makes the same calls.
+   * Requests the desired state for each part of the cluster that {@code changedFault} affects.
+   * Requests follow the cluster's node order, so that the same plan makes the same calls.
    *
-   * @param touched the fault that was added or removed; null for all processes and links, and
+   * @param changedFault the fault that was added or removed; null for all processes and links, and
    *     everything else that was ever changed
    */
-  private void reconcile(@Nullable ActiveFault touched, Consumer<Settled> then) {
-    List<Consumer<Consumer<Settled>>> requests = new ArrayList<>();
+  private void reconcile(@Nullable ActiveFault changedFault, Consumer<ReconcileResult> onDone) {
+    List<Consumer<Consumer<ReconcileResult>>> requests = new ArrayList<>();
     for (Node node : nodes) {
-      if (touched == null ? node.disk.used() : touched.withDiskFaults().contains(node.name)) {
+      if (changedFault == null
+          ? node.disk.wasRequested()
+          : changedFault.diskFaultNodes().contains(node.name)) {
         requests.add(node::reconcileDisk);
-      } else if (touched == null || touched.halted().contains(node.name)) {
+      } else if (changedFault == null || changedFault.halted().contains(node.name)) {
         requests.add(node::reconcileProcess);
       }
     }
-    if (touched != null && touched.fault().kind() instanceof CustomFault fault) {
-      List<Node> hit =
-          nodes.stream().filter(node -> touched.targets().contains(node.name)).toList();
-      requests.add(done -> reconcileCustom(fault, hit, done));
+    if (changedFault != null && changedFault.fault().kind() instanceof CustomFault fault) {
+      List<Node> affected =
+          nodes.stream().filter(node -> changedFault.targets().contains(node.name)).toList();
+      requests.add(done -> reconcileCustom(fault, affected, done));
     }
     for (Node node : nodes) {
-      if (touched == null ? node.network.used() : touched.disconnected().contains(node.name)) {
+      if (changedFault == null
+          ? node.network.wasRequested()
+          : changedFault.disconnected().contains(node.name)) {
         requests.add(done -> node.network.reconcileTo(!faults.disconnected(node.name), done));
       }
     }
     for (Node node : nodes) {
-      if (touched == null ? node.clock.used() : touched.withClockFaults().contains(node.name)) {
+      if (changedFault == null
+          ? node.clock.wasRequested()
+          : changedFault.clockFaultNodes().contains(node.name)) {
         requests.add(done -> node.clock.reconcileTo(faults.clock(node.name), done));
       }
     }
-    if (touched == null || !touched.links().isEmpty()) {
+    if (changedFault == null || !changedFault.links().isEmpty()) {
       requests.add(done -> links.reconcileTo(faults.links(), done));
     }
-    gather(requests, then);
+    gather(requests, onDone);
   }
 
   /**
-   * Issues all requests, and passes their combined outcome to {@code then} once all have completed.
+   * Issues all requests, and passes their combined outcome to {@code onDone} once all have
+   * completed.
    */
-  private static void gather(List<Consumer<Consumer<Settled>>> requests, Consumer<Settled> then) {
+  private static void gather(
+      List<Consumer<Consumer<ReconcileResult>>> requests, Consumer<ReconcileResult> onDone) {
     if (requests.isEmpty()) {
-      then.accept(Settled.OK);
+      onDone.accept(ReconcileResult.OK);
       return;
     }
-    List<Settled> answers = new ArrayList<>();
+    List<ReconcileResult> results = new ArrayList<>();
     requests.forEach(request ->
-        request.accept(answer -> {
-          answers.add(answer);
-          if (answers.size() == requests.size()) {
-            then.accept(answers.stream().reduce(Settled.OK, Settled::and));
+        request.accept(result -> {
+          results.add(result);
+          if (results.size() == requests.size()) {
+            onDone.accept(results.stream().reduce(ReconcileResult.OK, ReconcileResult::merge));
           }
         }));
   }
 
-  private <T> void act(String failure, Supplier<CompletionStage<T>> call, Consumer<Settled> then) {
-    act(failure, ClusterAccess.ACTION_TIMEOUT, call, then);
+  private <T> void callCluster(
+      String errorPrefix, Supplier<CompletionStage<T>> call, Consumer<ReconcileResult> onDone) {
+    callCluster(errorPrefix, ClusterAccess.ACTION_TIMEOUT, call, onDone);
   }
 
-  private <T> void act(
-      String failure,
+  private <T> void callCluster(
+      String errorPrefix,
       Duration deadline,
       Supplier<CompletionStage<T>> call,
-      Consumer<Settled> then) {
+      Consumer<ReconcileResult> onDone) {
     access.call(
         call,
         deadline,
         (value, error) ->
-            then.accept(
+            onDone.accept(
                 error == null
-                    ? new Settled(List.of(), value instanceof Long skew ? skew : 0)
-                    : Settled.failed(failure + ": " + StageFailure.words(error))));
+                    ? new ReconcileResult(List.of(), value instanceof Long skew ? skew : 0)
+                    : ReconcileResult.failed(errorPrefix + ": " + StageFailure.message(error))));
   }
 }

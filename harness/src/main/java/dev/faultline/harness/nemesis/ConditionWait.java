@@ -32,14 +32,14 @@ final class ConditionWait {
       return;
     }
     switch (condition) {
-      case EndCondition.Writes(int count) -> proceed(writes() >= count);
+      case EndCondition.Writes(int count) -> onPolled(writes() >= count);
       case EndCondition.OtherLeader unused ->
-          context.leaders.find(
-              leader -> proceed(leader != null && !targets.contains(leader.node())));
+          context.leaderFinder.find(
+              leader -> onPolled(leader != null && !targets.contains(leader.node())));
     }
   }
 
-  private void proceed(boolean holds) {
+  private void onPolled(boolean holds) {
     if (holds && !isStopped) {
       isMet = true;
       whenMet.run();

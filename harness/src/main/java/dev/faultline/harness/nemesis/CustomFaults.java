@@ -29,22 +29,22 @@ public interface CustomFaults {
         }
 
         @Override
-        public CompletionStage<Sight> poll(CustomFault fault, String node) {
+        public CompletionStage<ProbeResult> poll(CustomFault fault, String node) {
           return unknown(fault);
         }
 
         private <T> CompletionStage<T> unknown(CustomFault fault) {
-          return CompletableFuture.failedFuture(new IllegalArgumentException(fault.word()));
+          return CompletableFuture.failedFuture(new IllegalArgumentException(fault.label()));
         }
       };
 
   /**
    * The result of probing a fault on a node.
    *
-   * @param shows whether the fault's effect was observed
+   * @param hasEffect whether the fault's effect was observed
    * @param detail further details of the observation; empty if there are none
    */
-  record Sight(boolean shows, String detail) {}
+  record ProbeResult(boolean hasEffect, String detail) {}
 
   /** Returns all custom faults, including those that cannot be used in this cluster. */
   List<OfferedFault> offers();
@@ -71,9 +71,9 @@ public interface CustomFaults {
 
   /** Performs a maintenance operation on {@code node}, and fails as the operation does. */
   default CompletionStage<Void> perform(CustomFault operation, String node) {
-    return CompletableFuture.failedFuture(new IllegalArgumentException(operation.word()));
+    return CompletableFuture.failedFuture(new IllegalArgumentException(operation.label()));
   }
 
   /** Probes whether {@code fault}, which has been applied, is in effect on {@code node}. */
-  CompletionStage<Sight> poll(CustomFault fault, String node);
+  CompletionStage<ProbeResult> poll(CustomFault fault, String node);
 }

@@ -62,30 +62,30 @@ final class EffectProbes {
      * Returns how the response contradicts the fault: an empty string if it confirms the fault, or
      * null if it is inconclusive.
      */
-    @Nullable String contradiction(@Nullable A answer, @Nullable Throwable error);
+    @Nullable String contradiction(@Nullable A response, @Nullable Throwable error);
   }
 
   private final ActiveFault fault;
   private final StepContext context;
   private final Duration duration;
   private final Duration timeout;
-  private final Duration gap;
+  private final Duration roundInterval;
   private final ClockComparison clocks;
-  private final Map<String, Integer> unanswered = new HashMap<>();
-  private final Set<String> hindrances = new LinkedHashSet<>();
+  private final Map<String, Integer> consecutiveTimeouts = new HashMap<>();
+  private final Set<String> skipReasons = new LinkedHashSet<>();
   private String confirmation = "";
 
   /**
    * Creates the probes for {@code fault}.
    *
    * @param duration how long the fault lasts
-   * @param gap the interval between rounds of probes
+   * @param roundInterval the interval between rounds of probes
    */
-  EffectProbes(ActiveFault fault, Duration duration, Duration gap, StepContext context) {
+  EffectProbes(ActiveFault fault, Duration duration, Duration roundInterval, StepContext context) {
     this.fault = fault;
     this.context = context;
     this.duration = duration;
-    this.gap = gap;
+    this.roundInterval = roundInterval;
     this.clocks = new ClockComparison(fault.fault().clock());
     // Even a short fault must leave time for two probes to time out.
     this.timeout =
@@ -94,8 +94,8 @@ final class EffectProbes {
   }
 
   /** Returns the distinct reasons why affected nodes or links could not be probed. */
-  Set<String> hindrances() {
-    return hindrances;
+  Set<String> skipReasons() {
+    return skipReasons;
   }
 
   /** Returns details that a probe reported when it confirmed the fault; empty if there are none. */
@@ -104,102 +104,110 @@ final class EffectProbes {
   }
 
   /** Returns the probes that are currently meaningful, keyed by the name of their link or node. */
-  Map<String, Probe<?>> now() {
-    Visibility visibility = new Visibility(context, fault.id());
+  Map<String, Probe<?>> currentProbes() {
+    FaultVisibility visibility = new FaultVisibility(context, fault.id());
     Map<String, Probe<?>> probes = new LinkedHashMap<>();
     switch (fault.fault().action().symptom()) {
-      case Symptom.Silence unused -> silence(visibility, probes);
+      case Symptom.NoResponse unused -> probeSilence(visibility, probes);
       case Symptom.Delay delay ->
-          disturbed(visibility).forEach(link -> probes.put(link.toString(), delay(link, delay)));
-      case Symptom.Disturbance(Duration stall) ->
-          disturbed(visibility)
-              .forEach(link -> probes.put(link.toString(), disturbance(link, stall)));
+          observableLinks(visibility)
+              .forEach(link -> probes.put(link.toString(), delayProbe(link, delay)));
+      case Symptom.StallOrReset(Duration stall) ->
+          observableLinks(visibility)
+              .forEach(link -> probes.put(link.toString(), disturbanceProbe(link, stall)));
       case Symptom.Condition(NodeCondition condition) ->
-          ofTargets(
-              probes, node -> visibility.is(node, condition), node -> condition(node, condition));
+          addTargetProbes(
+              probes,
+              node -> visibility.hasCondition(node, condition),
+              node -> conditionProbe(node, condition));
       case Symptom.CallHit unused -> {}
-      case Symptom.ClockSkew unused -> ofTargets(probes, visibility::showsClock, this::clock);
+      case Symptom.ClockSkew unused ->
+          addTargetProbes(probes, visibility::canObserveClock, this::clockProbe);
       case Symptom.DiskFault(DiskState disk) ->
-          ofTargets(probes, visibility::showsDisk, node -> disk(node, disk));
-      case Symptom.Own(CustomFault custom) -> {
-        boolean isOfAll =
+          addTargetProbes(probes, visibility::canObserveDisk, node -> diskProbe(node, disk));
+      case Symptom.Custom(CustomFault custom) -> {
+        boolean isClusterWide =
             context
                 .access
                 .customFaults
                 .offer(custom)
                 .filter(offer -> offer.reach() == Reach.CLUSTER)
                 .isPresent();
-        visible(fault.targets(), visibility::showsAbsence).stream()
-            .limit(isOfAll ? 1 : Long.MAX_VALUE)
-            .forEach(node -> probes.put(isOfAll ? custom.word() : node, custom(custom, node)));
+        visible(fault.targets(), visibility::canObserveAbsence).stream()
+            .limit(isClusterWide ? 1 : Long.MAX_VALUE)
+            .forEach(node ->
+                probes.put(isClusterWide ? custom.label() : node, customProbe(custom, node)));
       }
-      case Symptom.Absence unused -> {
-        silence(visibility, probes);
+      case Symptom.Unreachable unused -> {
+        probeSilence(visibility, probes);
         if (fault.targets().stream().allMatch(context.access::reportsStatus)
             && leavesTimeFor(timeout)) {
-          ofTargets(
+          addTargetProbes(
               probes,
-              visibility::showsAbsence,
-              node -> silence(node, timeout, () -> context.access.cluster.status(node)));
+              visibility::canObserveAbsence,
+              node -> probeSilence(node, timeout, () -> context.access.cluster.status(node)));
         }
       }
     }
     return probes;
   }
 
-  private void ofTargets(
-      Map<String, Probe<?>> probes, Predicate<String> shows, Function<String, Probe<?>> probe) {
-    visible(fault.targets(), shows).forEach(node -> probes.put(node, probe.apply(node)));
+  private void addTargetProbes(
+      Map<String, Probe<?>> probes,
+      Predicate<String> isObservable,
+      Function<String, Probe<?>> probe) {
+    visible(fault.targets(), isObservable).forEach(node -> probes.put(node, probe.apply(node)));
   }
 
-  private List<Link> disturbed(Visibility visibility) {
+  private List<Link> observableLinks(FaultVisibility visibility) {
     return visible(fault.links().keySet(), visibility::isUnaffected);
   }
 
   /** Returns the elements of {@code all} that no other fault currently masks. */
-  private <T> List<T> visible(Collection<T> all, Predicate<T> shows) {
-    List<T> visible = all.stream().filter(shows).toList();
+  private <T> List<T> visible(Collection<T> all, Predicate<T> isObservable) {
+    List<T> visible = all.stream().filter(isObservable).toList();
     if (visible.size() < all.size()) {
-      hindrances.add("other faults hid it");
+      skipReasons.add("other faults hid it");
     }
     return visible;
   }
 
-  private void silence(Visibility visibility, Map<String, Probe<?>> probes) {
+  private void probeSilence(FaultVisibility visibility, Map<String, Probe<?>> probes) {
     for (Link link :
-        visible(fault.observedLinks(context.access.cluster.nodes()), visibility::showsSilence)) {
+        visible(
+            fault.observedLinks(context.access.cluster.nodes()), visibility::canObserveTimeout)) {
       Duration deadline = timeout.plus(visibility.delayByOtherFaults(link));
       if (leavesTimeFor(deadline)) {
         probes.put(
             link.toString(),
-            silence(link.toString(), deadline, () -> context.access.probe(link, 0)));
+            probeSilence(link.toString(), deadline, () -> context.access.probe(link, 0)));
       }
     }
   }
 
   private boolean leavesTimeFor(Duration deadline) {
-    boolean isEnough = deadline.multipliedBy(2).plus(gap).compareTo(duration) <= 0;
+    boolean isEnough = deadline.multipliedBy(2).plus(roundInterval).compareTo(duration) <= 0;
     if (!isEnough) {
-      hindrances.add("it was too short to be seen");
+      skipReasons.add("it was too short to be seen");
     }
     return isEnough;
   }
 
-  private <A> Probe<A> silence(
+  private <A> Probe<A> probeSilence(
       String subject, Duration deadline, Supplier<CompletionStage<A>> request) {
-    boolean anyError = fault.fault().action().symptom() instanceof Symptom.Absence;
+    boolean anyError = fault.fault().action().symptom() instanceof Symptom.Unreachable;
     return new Probe<>(
         request,
         deadline,
-        (answer, error) -> {
-          boolean silent = answer == null && (anyError || StageFailure.isSilence(error));
-          int inARow = silent ? unanswered.merge(subject, 1, Integer::sum) : 0;
-          unanswered.put(subject, inARow);
-          return answer != null ? subject + " still answered" : inARow >= 2 ? "" : null;
+        (response, error) -> {
+          boolean silent = response == null && (anyError || StageFailure.isTimeout(error));
+          int inARow = silent ? consecutiveTimeouts.merge(subject, 1, Integer::sum) : 0;
+          consecutiveTimeouts.put(subject, inARow);
+          return response != null ? subject + " still answered" : inARow >= 2 ? "" : null;
         });
   }
 
-  private Probe<Long> delay(Link link, Symptom.Delay delay) {
+  private Probe<Long> delayProbe(Link link, Symptom.Delay delay) {
     // A payload is delayed in one direction only; the return path adds no guaranteed delay.
     long delays =
         delay.payloadBytes() > 0
@@ -207,20 +215,20 @@ final class EffectProbes {
             : context.access.cluster.probePath(link).stream()
                 .filter(fault.links()::containsKey)
                 .count();
-    Duration least = delay.least().multipliedBy(delays);
+    Duration minDelay = delay.minDelay().multipliedBy(delays);
     return new Probe<>(
         () -> context.access.probe(link, delay.payloadBytes()),
-        ClusterAccess.QUERY_TIMEOUT.plus(least.multipliedBy(6)),
+        ClusterAccess.QUERY_TIMEOUT.plus(minDelay.multipliedBy(6)),
         (roundTrip, unused) ->
             roundTrip == null
                 ? null
-                : roundTrip >= least.toNanos()
+                : roundTrip >= minDelay.toNanos()
                     ? ""
                     : link + " answered after " + NumberText.duration(roundTrip));
   }
 
   /** Returns a probe that looks for a failure, or for a stall if the fault stalls streams. */
-  private Probe<Long> disturbance(Link link, Duration stall) {
+  private Probe<Long> disturbanceProbe(Link link, Duration stall) {
     // A node that is still starting refuses connections even over a healthy link.
     boolean failureCounts = !context.access.silentSinceRestart.contains(link.to());
     return new Probe<>(
@@ -240,23 +248,23 @@ final class EffectProbes {
         });
   }
 
-  private Probe<CustomFaults.Sight> custom(CustomFault custom, String node) {
+  private Probe<CustomFaults.ProbeResult> customProbe(CustomFault custom, String node) {
     return new Probe<>(
         () -> context.access.customFaults.poll(custom, node),
         ClusterAccess.LONG_ACTION_TIMEOUT,
-        (sight, unused) -> {
-          if (sight == null) {
+        (result, unused) -> {
+          if (result == null) {
             return null;
           }
-          if (sight.shows()) {
-            confirmation = sight.detail();
+          if (result.hasEffect()) {
+            confirmation = result.detail();
           }
-          return sight.shows() ? "" : sight.detail();
+          return result.hasEffect() ? "" : result.detail();
         });
   }
 
   /** Returns a probe of a node's clocks. No response is inconclusive. */
-  private Probe<ClockReading> clock(String node) {
+  private Probe<ClockReading> clockProbe(String node) {
     return new Probe<>(
         () -> context.access.cluster.readClock(node),
         ClusterAccess.QUERY_TIMEOUT,
@@ -268,22 +276,22 @@ final class EffectProbes {
    * Returns a probe of a node's disk. Half of the injected latency is enough, because a sync may
    * join one that is already in progress. No response is inconclusive.
    */
-  private Probe<DiskState> disk(String node, DiskState expected) {
+  private Probe<DiskState> diskProbe(String node, DiskState expected) {
     return new Probe<>(
-        () -> context.access.cluster.tryDisk(node),
+        () -> context.access.cluster.probeDisk(node),
         ClusterAccess.QUERY_TIMEOUT.plus(expected.syncDelay().multipliedBy(4)),
-        (seen, unused) ->
-            seen == null
+        (observed, unused) ->
+            observed == null
                 ? null
-                : seen.syncDelay().multipliedBy(2).compareTo(expected.syncDelay()) >= 0
-                        && seen.full() == expected.full()
-                        && seen.failing() == expected.failing()
-                        && seen.forgetful() == expected.forgetful()
+                : observed.syncDelay().multipliedBy(2).compareTo(expected.syncDelay()) >= 0
+                        && observed.full() == expected.full()
+                        && observed.failing() == expected.failing()
+                        && observed.forgetful() == expected.forgetful()
                     ? ""
-                    : "the disk of " + node + " was " + seen);
+                    : "the disk of " + node + " was " + observed);
   }
 
-  private Probe<NodeCondition> condition(String node, NodeCondition expected) {
+  private Probe<NodeCondition> conditionProbe(String node, NodeCondition expected) {
     return new Probe<>(
         () -> context.access.cluster.condition(node),
         ClusterAccess.QUERY_TIMEOUT,
@@ -292,6 +300,8 @@ final class EffectProbes {
                 ? ""
                 : node
                     + " is "
-                    + (condition == null && error != null ? StageFailure.words(error) : condition));
+                    + (condition == null && error != null
+                        ? StageFailure.message(error)
+                        : condition));
   }
 }

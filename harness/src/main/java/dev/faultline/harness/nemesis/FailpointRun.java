@@ -1,7 +1,7 @@
 package dev.faultline.harness.nemesis;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
-import dev.faultline.harness.nemesis.Reconciler.Settled;
+import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.FailpointHit;
 import dev.faultline.nemeses.fault.ActiveFault;
@@ -60,7 +60,7 @@ final class FailpointRun extends Step {
     Fault fault = Fault.of(failpoint.at(hit.site()), node);
     String stack = "in " + String.join(", called by ", hit.stack());
     context.log.started(new FaultRecord(step.id(), fault, node, Effect.PENDING, ""));
-    context.log.placed(step.id());
+    context.log.applied(step.id());
     record = new FaultRecord(step.id(), fault, node, Effect.EFFECTIVE, stack);
     if (failpoint.needsRestart()) {
       kill =
@@ -73,7 +73,7 @@ final class FailpointRun extends Step {
           this::reportErrors);
     }
     context.schedule(step.duration(), this::heal);
-    context.triggers.observed(new Trigger.FaultStarted(step.id()));
+    context.triggers.onEvent(new Trigger.FaultStarted(step.id()));
   }
 
   private void heal() {
@@ -83,17 +83,17 @@ final class FailpointRun extends Step {
     state = State.HEALING;
     context.log.removing(step.id());
     context.access.cluster.disarm(step.id());
-    ActiveFault down = kill;
-    if (down == null) {
-      healed(Settled.OK);
+    ActiveFault activeKill = kill;
+    if (activeKill == null) {
+      onHealed(ReconcileResult.OK);
     } else {
-      context.reconciler.add(down, this::reportErrors);
-      context.reconciler.remove(down, this::healed);
+      context.reconciler.add(activeKill, this::reportErrors);
+      context.reconciler.remove(activeKill, this::onHealed);
     }
   }
 
-  private void healed(Settled settled) {
-    reportRemovalErrors(settled);
+  private void onHealed(ReconcileResult result) {
+    reportRemovalErrors(result);
     reportStoppedAndHealed();
     end();
   }
@@ -121,7 +121,7 @@ final class FailpointRun extends Step {
     state = State.ENDED;
   }
 
-  private void reportErrors(Settled settled) {
-    settled.errors().forEach(this::reportProblem);
+  private void reportErrors(ReconcileResult result) {
+    result.errors().forEach(this::reportProblem);
   }
 }

@@ -12,13 +12,13 @@ public interface FaultLog {
   void started(FaultRecord fault);
 
   /** Called before {@link #started} if the step {@code id} is a maintenance operation. */
-  default void isMaintenance(String id) {}
+  default void markMaintenance(String id) {}
 
   /**
    * Called when fault {@code id} has been fully applied: its nodes are killed, paused or
    * partitioned.
    */
-  default void placed(String id) {}
+  default void applied(String id) {}
 
   /** Called just before the removal of fault {@code id} begins. */
   default void removing(String id) {}
@@ -36,8 +36,8 @@ public interface FaultLog {
 
   /**
    * Called after links and nodes have been instructed to remove a fault. The removal has not been
-   * verified yet; {@link #trouble} reports if it failed. Follows every {@link #started}, and also
-   * reports a failpoint that was never reached.
+   * verified yet; {@link #reportProblem} reports if it failed. Follows every {@link #started}, and
+   * also reports a failpoint that was never reached.
    */
   void stopped(FaultRecord fault);
 
@@ -60,7 +60,7 @@ public interface FaultLog {
   /**
    * Called when a fault could not be applied or removed. The plan continues.
    *
-   * @param what the id of the fault, a colon, and a description of the problem
+   * @param message the id of the fault, a colon, and a description of the problem
    */
-  void trouble(String what);
+  void reportProblem(String message);
 }

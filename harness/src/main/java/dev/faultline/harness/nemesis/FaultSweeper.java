@@ -20,15 +20,15 @@ public final class FaultSweeper implements Sweeper {
    * Terminates every ledger line, because running a truncated command could do anything. No encoded
    * word equals it.
    */
-  private static final String WHOLE = "!";
+  private static final String END_MARKER = "!";
 
   /** Returns a ledger line that records the command which ends a fault after a harness crash. */
-  public static String note(String fault, String node, List<String> command) {
-    List<String> words = new ArrayList<>(List.of(fault, node));
-    words.addAll(command);
-    return words.stream()
-        .map(word -> URLEncoder.encode(word, StandardCharsets.UTF_8))
-        .collect(Collectors.joining(" ", KIND + " ", " " + WHOLE));
+  public static String ledgerEntry(String fault, String node, List<String> command) {
+    List<String> fields = new ArrayList<>(List.of(fault, node));
+    fields.addAll(command);
+    return fields.stream()
+        .map(field -> URLEncoder.encode(field, StandardCharsets.UTF_8))
+        .collect(Collectors.joining(" ", KIND + " ", " " + END_MARKER));
   }
 
   @Override
@@ -42,19 +42,19 @@ public final class FaultSweeper implements Sweeper {
    */
   @Override
   public List<String> sweep(List<String> encoded) {
-    if (!encoded.getLast().equals(WHOLE)) {
+    if (!encoded.getLast().equals(END_MARKER)) {
       return List.of(); // The harness was killed while writing it, before the fault began.
     }
-    List<String> words =
+    List<String> fields =
         encoded.subList(0, encoded.size() - 1).stream()
-            .map(word -> URLDecoder.decode(word, StandardCharsets.UTF_8))
+            .map(field -> URLDecoder.decode(field, StandardCharsets.UTF_8))
             .toList();
-    String what = "the fault %s at %s".formatted(words.get(0), words.get(1));
+    String description = "the fault %s at %s".formatted(fields.get(0), fields.get(1));
     try {
-      new LocalCommand(words.subList(2, words.size()), Path.of(".")).run();
-      return List.of(what);
+      new LocalCommand(fields.subList(2, fields.size()), Path.of(".")).run();
+      return List.of(description);
     } catch (IOException e) {
-      return List.of(what + " (which may still be active: " + e.getMessage() + ")");
+      return List.of(description + " (which may still be active: " + e.getMessage() + ")");
     }
   }
 }

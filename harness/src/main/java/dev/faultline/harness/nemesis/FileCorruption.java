@@ -45,7 +45,7 @@ final class FileCorruption implements Corruption {
   private static final int SECTOR_BYTES = 512;
 
   /** The most that a truncation removes if it imitates the loss of the last few writes. */
-  private static final int TAIL_BYTES = 4096;
+  private static final int MAX_TAIL_BYTES = 4096;
 
   /** The memory for old copies. Files that do not fit are never restored. */
   private static final long MAX_BACKUP_BYTES = 64L << 20;
@@ -55,27 +55,27 @@ final class FileCorruption implements Corruption {
 
   /** An old copy of a file, without its trailing zeros. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  private record Backup(byte[] used, long sizeBytes) {}
+  private record Backup(byte[] contents, long sizeBytes) {}
 
   private final CorruptionShape shape;
-  private final Predicate<String> files;
+  private final Predicate<String> fileFilter;
   private final RandomGenerator random;
   private final Map<String, Backup> backups = new HashMap<>();
 
   /**
    * Creates one injection.
    *
-   * @param files selects the files that may be damaged, by their relative paths
+   * @param fileFilter selects the files that may be damaged, by their relative paths
    */
-  FileCorruption(CorruptionShape shape, Predicate<String> files, RandomGenerator random) {
+  FileCorruption(CorruptionShape shape, Predicate<String> fileFilter, RandomGenerator random) {
     this.shape = shape;
-    this.files = files;
+    this.fileFilter = fileFilter;
     this.random = random;
   }
 
   @Override
   public boolean includes(String file) {
-    return files.test(file);
+    return fileFilter.test(file);
   }
 
   @Override
@@ -105,7 +105,7 @@ final class FileCorruption implements Corruption {
     for (DataFile file : list(directory)) {
       if (file.usedBytes() > 0
           && Files.isWritable(file.path())
-          && (shape != CorruptionShape.RESTORE || changes(file).isPresent())) {
+          && (shape != CorruptionShape.RESTORE || changedRange(file).isPresent())) {
         candidates.add(file);
       }
     }
@@ -146,9 +146,9 @@ final class FileCorruption implements Corruption {
       offsets.add(offsetInUse(file, channel));
     }
     for (long offset : offsets) {
-      byte[] one = read(channel, offset, 1);
-      one[0] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-      write(channel, offset, one);
+      byte[] singleByte = read(channel, offset, 1);
+      singleByte[0] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+      write(channel, offset, singleByte);
     }
     return Damage.ofFlippedBits(file.name(), List.copyOf(offsets));
   }
@@ -165,7 +165,7 @@ final class FileCorruption implements Corruption {
 
   private Damage truncate(DataFile file, FileChannel channel) throws IOException {
     long maxLostBytes =
-        random.nextBoolean() ? file.usedBytes() : Math.min(file.usedBytes(), TAIL_BYTES);
+        random.nextBoolean() ? file.usedBytes() : Math.min(file.usedBytes(), MAX_TAIL_BYTES);
     long sizeBytes = file.usedBytes() - 1 - random.nextLong(maxLostBytes);
     channel.truncate(sizeBytes);
     return new Damage(
@@ -176,11 +176,11 @@ final class FileCorruption implements Corruption {
   }
 
   private Damage restore(DataFile file, FileChannel channel) throws IOException {
-    Damage.Range changed = changes(file).orElseThrow();
+    Damage.Range changed = changedRange(file).orElseThrow();
     Backup old = Objects.requireNonNull(backups.get(file.name()));
     channel.truncate(0);
-    write(channel, 0, old.used());
-    if (old.sizeBytes() > old.used().length) {
+    write(channel, 0, old.contents());
+    if (old.sizeBytes() > old.contents().length) {
       write(channel, old.sizeBytes() - 1, new byte[1]);
     }
     return new Damage(
@@ -191,24 +191,24 @@ final class FileCorruption implements Corruption {
   }
 
   /** Returns the smallest range that contains all differences between a file and its backup. */
-  private Optional<Damage.Range> changes(DataFile file) throws IOException {
+  private Optional<Damage.Range> changedRange(DataFile file) throws IOException {
     Backup old = backups.get(file.name());
     if (old == null) {
       return Optional.empty();
     }
-    byte[] now;
+    byte[] current;
     try (FileChannel channel = FileChannel.open(file.path(), READ, NOFOLLOW_LINKS)) {
-      now = read(channel, 0, old.used().length);
+      current = read(channel, 0, old.contents().length);
     }
-    int first = Arrays.mismatch(now, old.used());
+    int first = Arrays.mismatch(current, old.contents());
     long end = file.usedBytes();
-    if (end <= now.length) {
-      end = now.length;
-      while (end > 0 && now[(int) end - 1] == old.used()[(int) end - 1]) {
+    if (end <= current.length) {
+      end = current.length;
+      while (end > 0 && current[(int) end - 1] == old.contents()[(int) end - 1]) {
         end--;
       }
     }
-    long offset = first < 0 ? now.length : first;
+    long offset = first < 0 ? current.length : first;
     return end > offset ? Optional.of(new Damage.Range(offset, end - offset)) : Optional.empty();
   }
 

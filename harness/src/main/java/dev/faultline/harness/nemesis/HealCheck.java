@@ -23,16 +23,16 @@ final class HealCheck {
 
   /** A link or node that is not yet known to be healthy. */
   private record Subject(
-      String missing,
+      String problem,
       Supplier<CompletionStage<Boolean>> isHealthy,
-      Predicate<Visibility> isExcused) {}
+      Predicate<FaultVisibility> isExempt) {}
 
   private final StepContext context;
   private final Set<Subject> subjects = new LinkedHashSet<>();
-  private final Set<Subject> open = new HashSet<>();
-  private final Consumer<List<String>> then;
+  private final Set<Subject> inFlight = new HashSet<>();
+  private final Consumer<List<String>> onDone;
   private final long deadlineNanos;
-  private boolean over;
+  private boolean finished;
 
   /**
    * Creates a check.
@@ -40,7 +40,7 @@ final class HealCheck {
    * @param links the links that must answer a probe
    * @param reconnected the nodes that were disconnected and must answer a status query; if nodes
    *     report no status, probing their links has to suffice
-   * @param then receives the remaining problems; empty if everything is healthy
+   * @param onDone receives the remaining problems; empty if everything is healthy
    */
   HealCheck(
       StepContext context,
@@ -48,9 +48,9 @@ final class HealCheck {
       Collection<String> nodes,
       Collection<String> reconnected,
       Duration timeout,
-      Consumer<List<String>> then) {
+      Consumer<List<String>> onDone) {
     this.context = context;
-    this.then = then;
+    this.onDone = onDone;
     this.deadlineNanos = context.access.loop.nowNanos() + timeout.toNanos();
     Cluster cluster = context.access.cluster;
     Set<String> exited = context.nodes.exited;
@@ -69,7 +69,7 @@ final class HealCheck {
           new Subject(
               node + " is not seen to run",
               () -> cluster.condition(node).thenApply(NodeCondition.RUNNING::equals),
-              visibility -> exited.contains(node) || !visibility.runs(node)));
+              visibility -> exited.contains(node) || !visibility.shouldBeRunning(node)));
     }
     for (String node :
         new TreeSet<>(reconnected).stream().filter(context.access::reportsStatus).toList()) {
@@ -77,20 +77,20 @@ final class HealCheck {
           new Subject(
               node + " does not say how it stands",
               () -> cluster.status(node).thenApply(unused -> true),
-              unused -> exited.contains(node) || !context.reconciler.faults().answers(node)));
+              unused -> exited.contains(node) || !context.reconciler.faults().shouldRespond(node)));
     }
   }
 
   void poll() {
-    Visibility visibility = new Visibility(context, "");
-    subjects.removeIf(subject -> subject.isExcused().test(visibility));
+    FaultVisibility visibility = new FaultVisibility(context, "");
+    subjects.removeIf(subject -> subject.isExempt().test(visibility));
     if (subjects.isEmpty() || context.access.loop.nowNanos() >= deadlineNanos) {
       finish();
     }
-    if (over) {
+    if (finished) {
       return;
     }
-    List.copyOf(subjects).stream().filter(open::add).forEach(this::query);
+    List.copyOf(subjects).stream().filter(inFlight::add).forEach(this::query);
     context.access.loop.after(ClusterAccess.POLL_INTERVAL.toNanos(), this::poll);
   }
 
@@ -99,7 +99,7 @@ final class HealCheck {
         subject.isHealthy(),
         ClusterAccess.QUERY_TIMEOUT,
         (isHealthy, unused) -> {
-          open.remove(subject);
+          inFlight.remove(subject);
           if (isHealthy != null && isHealthy) {
             subjects.remove(subject);
             if (subjects.isEmpty()) {
@@ -110,9 +110,9 @@ final class HealCheck {
   }
 
   private void finish() {
-    if (!over) {
-      over = true;
-      then.accept(subjects.stream().map(Subject::missing).toList());
+    if (!finished) {
+      finished = true;
+      onDone.accept(subjects.stream().map(Subject::problem).toList());
     }
   }
 }

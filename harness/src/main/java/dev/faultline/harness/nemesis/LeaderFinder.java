@@ -17,48 +17,49 @@ import org.jspecify.annotations.Nullable;
 record LeaderFinder(ClusterAccess access) {
 
   /** Finds the leader of the nodes that get clients. */
-  void find(Consumer<@Nullable NodeStatus> then) {
-    find(access.roles.clientNodes(), then);
+  void find(Consumer<@Nullable NodeStatus> onResult) {
+    find(access.roles.clientNodes(), onResult);
   }
 
-  void find(List<String> among, Consumer<@Nullable NodeStatus> then) {
+  void find(List<String> candidates, Consumer<@Nullable NodeStatus> onResult) {
     Cluster cluster = access.cluster;
-    Poll poll = new Poll(among.size(), then);
-    for (String node : among) {
+    Poll poll = new Poll(candidates.size(), onResult);
+    for (String node : candidates) {
       access.call(
           () -> cluster.status(node),
           ClusterAccess.QUERY_TIMEOUT,
-          (status, unused) -> poll.answered(status));
+          (status, unused) -> poll.onResponse(status));
     }
   }
 
   private static final class Poll {
-    private final int nodes;
-    private final Consumer<@Nullable NodeStatus> then;
-    private int answers;
-    private int statuses;
+    private final int nodeCount;
+    private final Consumer<@Nullable NodeStatus> onResult;
+    private int responseCount;
+    private int statusCount;
     private long highestTerm = Long.MIN_VALUE;
     private boolean reported;
     private @Nullable NodeStatus leader;
 
-    Poll(int nodes, Consumer<@Nullable NodeStatus> then) {
-      this.nodes = nodes;
-      this.then = then;
+    Poll(int nodeCount, Consumer<@Nullable NodeStatus> onResult) {
+      this.nodeCount = nodeCount;
+      this.onResult = onResult;
     }
 
-    void answered(@Nullable NodeStatus status) {
-      answers++;
+    void onResponse(@Nullable NodeStatus status) {
+      responseCount++;
       if (status != null) {
-        statuses++;
+        statusCount++;
         highestTerm = Math.max(highestTerm, status.term());
         if (status.claimsLeadership() && (leader == null || status.term() > leader.term())) {
           leader = status;
         }
       }
-      boolean sure = leader != null && leader.term() >= highestTerm && statuses > nodes / 2;
-      if (!reported && (sure || answers == nodes)) {
+      boolean isConclusive =
+          leader != null && leader.term() >= highestTerm && statusCount > nodeCount / 2;
+      if (!reported && (isConclusive || responseCount == nodeCount)) {
         reported = true;
-        then.accept(leader);
+        onResult.accept(leader);
       }
     }
   }
@@ -67,41 +68,41 @@ record LeaderFinder(ClusterAccess access) {
    * Polls for the first leader change. The notification lags behind the election by up to one
    * polling interval.
    */
-  static final class Watch {
+  static final class ChangeWatcher {
 
     private static final Duration INTERVAL = Duration.ofMillis(20);
 
     private final Scheduler loop;
     private final LeaderFinder finder;
-    private final Runnable changed;
-    private @Nullable NodeStatus first;
-    private boolean over;
+    private final Runnable onChange;
+    private @Nullable NodeStatus initialLeader;
+    private boolean stopped;
 
-    Watch(Scheduler loop, LeaderFinder finder, Runnable changed) {
+    ChangeWatcher(Scheduler loop, LeaderFinder finder, Runnable onChange) {
       this.loop = loop;
       this.finder = finder;
-      this.changed = changed;
+      this.onChange = onChange;
     }
 
     void query() {
-      if (!over) {
-        finder.find(this::answered);
+      if (!stopped) {
+        finder.find(this::onResponse);
       }
     }
 
     void stop() {
-      over = true;
+      stopped = true;
     }
 
-    private void answered(@Nullable NodeStatus leader) {
-      if (over) {
+    private void onResponse(@Nullable NodeStatus leader) {
+      if (stopped) {
         return;
       }
-      if (first == null) {
-        first = leader;
-      } else if (leader != null && leader.term() > first.term()) {
-        over = true;
-        changed.run();
+      if (initialLeader == null) {
+        initialLeader = leader;
+      } else if (leader != null && leader.term() > initialLeader.term()) {
+        stopped = true;
+        onChange.run();
         return;
       }
       loop.after(INTERVAL.toNanos(), this::query);

@@ -1,7 +1,7 @@
 package dev.faultline.harness.nemesis;
 
 import dev.faultline.harness.loop.StageFailure;
-import dev.faultline.harness.nemesis.Reconciler.Settled;
+import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeCondition;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
 
   /** An action on the node, with its name for error messages and a callback for its completion. */
-  private record Action(String name, Supplier<CompletionStage<Void>> call, Runnable done) {
+  private record Action(String name, Supplier<CompletionStage<Void>> call, Runnable onSuccess) {
 
     Action(String name, Supplier<CompletionStage<Void>> call) {
       this(name, call, () -> {});
@@ -58,10 +58,10 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
   /** Whether a node that a fault has crashed loses all of its data before it is restarted. */
   private final boolean wipesOnRestart;
 
-  private @Nullable NodeCondition known = NodeCondition.RUNNING;
+  private @Nullable NodeCondition cachedCondition = NodeCondition.RUNNING;
 
   /** Whether the node was told to leave and has not rejoined since. */
-  private boolean left;
+  private boolean hasLeftCluster;
 
   NodeActuator(
       String node,
@@ -77,14 +77,14 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     this.listener = listener;
   }
 
-  void forget() {
-    known = null;
+  void invalidateCache() {
+    cachedCondition = null;
   }
 
   @Override
-  public void transitionTo(NodeCondition wanted, Consumer<Settled> then) {
-    if (known == NodeCondition.RUNNING && wanted != NodeCondition.RUNNING) {
-      perform(actions(NodeCondition.RUNNING, wanted), wanted, then);
+  public void transitionTo(NodeCondition desired, Consumer<ReconcileResult> onDone) {
+    if (cachedCondition == NodeCondition.RUNNING && desired != NodeCondition.RUNNING) {
+      perform(actions(NodeCondition.RUNNING, desired), desired, onDone);
       return;
     }
     access.call(
@@ -98,24 +98,26 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
           if (observed != null) {
             states.lastObserved.put(node, observed);
           }
-          perform(actions(observed, wanted), wanted, then);
+          perform(actions(observed, desired), desired, onDone);
         });
   }
 
-  private List<Action> actions(@Nullable NodeCondition observed, NodeCondition wanted) {
+  private List<Action> actions(@Nullable NodeCondition observed, NodeCondition desired) {
     if (observed == NodeCondition.EXITED) {
-      states.exited(node);
+      states.recordExit(node);
       return List.of();
     }
-    if (wanted == NodeCondition.ABSENT) {
-      left = true;
-      return observed == wanted ? List.of() : List.of(new Action(LEAVE, () -> cluster.leave(node)));
+    if (desired == NodeCondition.ABSENT) {
+      hasLeftCluster = true;
+      return observed == desired
+          ? List.of()
+          : List.of(new Action(LEAVE, () -> cluster.leave(node)));
     }
-    boolean isOut = left || observed == NodeCondition.ABSENT;
-    if (isOut && wanted != NodeCondition.DOWN) {
-      return joining(wanted);
+    boolean needsRejoin = hasLeftCluster || observed == NodeCondition.ABSENT;
+    if (needsRejoin && desired != NodeCondition.DOWN) {
+      return rejoinActions(desired);
     }
-    if (observed == wanted || observed == NodeCondition.ABSENT) {
+    if (observed == desired || observed == NodeCondition.ABSENT) {
       return List.of();
     }
     Action kill = new Action(KILL, () -> cluster.kill(node));
@@ -131,7 +133,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
                   : cluster.start(node);
             },
             () -> listener.restarted(node));
-    return switch (wanted) {
+    return switch (desired) {
       case DOWN, EXITED, ABSENT -> List.of(kill);
       case PAUSED -> observed == NodeCondition.DOWN ? List.of(start, pause) : List.of(pause);
       case RUNNING ->
@@ -144,54 +146,55 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     };
   }
 
-  private List<Action> joining(NodeCondition wanted) {
+  private List<Action> rejoinActions(NodeCondition desired) {
     Action join =
         new Action(
             JOIN,
             () -> cluster.join(node),
             () -> {
-              left = false;
+              hasLeftCluster = false;
               listener.restarting(node);
               listener.restarted(node);
             });
     // A node whose removal was refused may be down or paused by another fault.
     Action start = new Action("start", () -> cluster.start(node));
-    return wanted == NodeCondition.PAUSED
+    return desired == NodeCondition.PAUSED
         ? List.of(join, start, new Action("pause", () -> cluster.pause(node)))
         : List.of(join, start, new Action("resume", () -> cluster.resume(node)));
   }
 
-  private void perform(List<Action> actions, NodeCondition wanted, Consumer<Settled> then) {
+  private void perform(
+      List<Action> actions, NodeCondition desired, Consumer<ReconcileResult> onDone) {
     if (actions.isEmpty()) {
-      known = wanted;
-      then.accept(Settled.OK);
+      cachedCondition = desired;
+      onDone.accept(ReconcileResult.OK);
       return;
     }
-    Action act = actions.getFirst();
+    Action action = actions.getFirst();
     access.call(
-        act.call(),
+        action.call(),
         ClusterAccess.ACTION_TIMEOUT,
         (unused, error) -> {
           if (error != null) {
-            known = null;
-            then.accept(outcomeOfFailed(act, error));
+            cachedCondition = null;
+            onDone.accept(failureResult(action, error));
             return;
           }
-          act.done().run();
-          perform(actions.subList(1, actions.size()), wanted, then);
+          action.onSuccess().run();
+          perform(actions.subList(1, actions.size()), desired, onDone);
         });
   }
 
-  private Settled outcomeOfFailed(Action act, Throwable error) {
-    if (act.needsConsensus() && StageFailure.isSilence(error)) {
-      return Settled.OK; // Still in progress; later checks of the node reveal a problem.
+  private ReconcileResult failureResult(Action action, Throwable error) {
+    if (action.needsConsensus() && StageFailure.isTimeout(error)) {
+      return ReconcileResult.OK; // Still in progress; later checks of the node reveal a problem.
     }
-    String message = node + ": " + act.name() + " failed: " + StageFailure.words(error);
-    if (act.name().equals(KILL)) {
+    String message = node + ": " + action.name() + " failed: " + StageFailure.message(error);
+    if (action.name().equals(KILL)) {
       listener.killFailed(message);
     }
-    return act.name().equals(JOIN) || act.name().equals(LEAVE)
-        ? Settled.refused(message)
-        : Settled.failed(message);
+    return action.name().equals(JOIN) || action.name().equals(LEAVE)
+        ? ReconcileResult.refused(message)
+        : ReconcileResult.failed(message);
   }
 }

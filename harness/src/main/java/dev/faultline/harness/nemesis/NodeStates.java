@@ -31,13 +31,13 @@ final class NodeStates {
   private final Set<String> damaged = new LinkedHashSet<>();
 
   /** The nodes that have refused a rollback, and have not been started since. */
-  private final Set<String> refusing = new LinkedHashSet<>();
+  private final Set<String> refusedRollback = new LinkedHashSet<>();
 
   private boolean wereAllUpgraded;
 
-  private Optional<String> refuser = Optional.empty();
+  private Optional<String> firstToRefuseRollback = Optional.empty();
 
-  private Optional<String> crashed = Optional.empty();
+  private Optional<String> firstCrashed = Optional.empty();
 
   private final RestartSettings settings;
   private final FaultLog log;
@@ -57,51 +57,53 @@ final class NodeStates {
 
   /** Returns whether a node has crashed during an upgrade. */
   boolean hasCrashed() {
-    return crashed.isPresent();
+    return firstCrashed.isPresent();
   }
 
   /** Returns why {@code node} must keep its version; empty if it may change. */
-  Optional<String> obstacle(String node, boolean isForward) {
+  Optional<String> versionChangeBlocker(String node, boolean isForward) {
     if (upgraded.contains(node) == isForward) {
       return Optional.of(node + " already has that version");
     }
-    return crashed
-        .filter(unused -> !refusing.contains(node))
+    return firstCrashed
+        .filter(unused -> !refusedRollback.contains(node))
         .map(other -> other + " has crashed")
         .or(() ->
-            refuser.filter(unused -> !isForward).map(other -> other + " refused its rollback"));
+            firstToRefuseRollback
+                .filter(unused -> !isForward)
+                .map(other -> other + " refused its rollback"));
   }
 
-  void installed(String node, boolean isUpgraded) {
+  void recordInstall(String node, boolean isUpgraded) {
     var unused = isUpgraded ? upgraded.add(node) : upgraded.remove(node);
     wereAllUpgraded |= upgraded.containsAll(settings.upgradable());
     log.version(node, isUpgraded, Optional.empty());
   }
 
-  void damaged(String node, Damage damage) {
+  void recordDamage(String node, Damage damage) {
     damaged.add(node);
     log.corrupted(node, damage);
   }
 
   /** Returns whether an exit of {@code node} would be a refusal rather than a crash. */
-  boolean mayRefuse(String node) {
+  boolean mayRefuseToRun(String node) {
     return damaged.contains(node)
-        || refusing.contains(node)
+        || refusedRollback.contains(node)
         || (wereAllUpgraded && settings.upgradable().contains(node) && !upgraded.contains(node));
   }
 
   /** Returns whether {@code node} is to be started again although it has exited. */
   boolean mayRestart(String node) {
-    return refusing.contains(node) && upgraded.contains(node);
+    return refusedRollback.contains(node) && upgraded.contains(node);
   }
 
   boolean hasRefusedRollback(String node) {
-    return refusing.contains(node);
+    return refusedRollback.contains(node);
   }
 
-  void restarted(String node) {
+  void recordRestart(String node) {
     if (upgraded.contains(node)) {
-      refusing.remove(node);
+      refusedRollback.remove(node);
     }
   }
 
@@ -110,9 +112,9 @@ final class NodeStates {
   }
 
   /** Records an exit that a query of the node has revealed. */
-  void exited(String node) {
+  void recordExit(String node) {
     // The cluster reports a refusal itself, with its exit code.
-    if (!mayRefuse(node) && exited.add(node)) {
+    if (!mayRefuseToRun(node) && exited.add(node)) {
       log.nodeExited(node);
     }
   }
@@ -123,15 +125,15 @@ final class NodeStates {
       exited.add(node);
       return true;
     }
-    if (!mayRefuse(node)) {
+    if (!mayRefuseToRun(node)) {
       if (!settings.upgradable().isEmpty()) {
         exited.add(node);
-        crashed = crashed.or(() -> Optional.of(node));
+        firstCrashed = firstCrashed.or(() -> Optional.of(node));
       }
       return false;
     }
-    refuser = refuser.or(() -> Optional.of(node));
-    refusing.add(node);
+    firstToRefuseRollback = firstToRefuseRollback.or(() -> Optional.of(node));
+    refusedRollback.add(node);
     return true;
   }
 }

@@ -39,10 +39,10 @@ public final class PlanRunner {
   private final Scheduler loop;
   private final Cluster cluster;
   private final StepContext context;
-  private final Restarts restarts;
+  private final RestartScheduler restarts;
 
   private final FaultPlan plan;
-  private final LeaderFinder.Watch watch;
+  private final LeaderFinder.ChangeWatcher leaderWatcher;
   private final Map<String, Step> runs = new LinkedHashMap<>();
   private final CompletableFuture<List<FaultRecord>> finished = new CompletableFuture<>();
   private List<String> failedActions = List.of();
@@ -82,14 +82,16 @@ public final class PlanRunner {
     this.context =
         new StepContext(
             new ClusterAccess(loop, cluster, customFaults), log, settings, this::finishIfAllEnded);
-    this.restarts = new Restarts(context, settings);
-    this.watch =
-        new LeaderFinder.Watch(
-            loop, context.leaders, () -> context.triggers.observed(new Trigger.LeaderChanged()));
+    this.restarts = new RestartScheduler(context, settings);
+    this.leaderWatcher =
+        new LeaderFinder.ChangeWatcher(
+            loop,
+            context.leaderFinder,
+            () -> context.triggers.onEvent(new Trigger.LeaderChanged()));
   }
 
   /** Returns the state of the plan's upgrade and corruptions. */
-  public Restarts restarts() {
+  public RestartScheduler restarts() {
     return restarts;
   }
 
@@ -110,7 +112,7 @@ public final class PlanRunner {
       add(step.fault().action() instanceof ChangeAndRestart ? restarts.create(step) : create(step));
     }
     if (plan.waitsForLeaderChange()) {
-      watch.query();
+      leaderWatcher.query();
     }
     finishIfAllEnded();
     return finished.minimalCompletionStage();
@@ -123,13 +125,13 @@ public final class PlanRunner {
    * @return a stage that completes on the loop once the fault's effect is known or {@code timeout}
    *     has elapsed
    */
-  public CompletionStage<FaultRecord> strike(FaultStep step, Duration timeout) {
+  public CompletionStage<FaultRecord> injectNow(FaultStep step, Duration timeout) {
     Step run = create(step);
     runs.put(step.id(), run);
     run.begin();
-    CompletableFuture<FaultRecord> known = new CompletableFuture<>();
-    awaitEffect(run, loop.nowNanos() + timeout.toNanos(), known);
-    return known.minimalCompletionStage();
+    CompletableFuture<FaultRecord> result = new CompletableFuture<>();
+    awaitEffect(run, loop.nowNanos() + timeout.toNanos(), result);
+    return result.minimalCompletionStage();
   }
 
   private void add(Step run) {
@@ -145,12 +147,12 @@ public final class PlanRunner {
     };
   }
 
-  private void awaitEffect(Step run, long deadlineNanos, CompletableFuture<FaultRecord> known) {
-    boolean seen = run.record().effect() == Effect.EFFECTIVE;
-    if (seen || run.ended() || loop.nowNanos() >= deadlineNanos) {
-      known.complete(run.record());
+  private void awaitEffect(Step run, long deadlineNanos, CompletableFuture<FaultRecord> result) {
+    boolean isEffective = run.record().effect() == Effect.EFFECTIVE;
+    if (isEffective || run.ended() || loop.nowNanos() >= deadlineNanos) {
+      result.complete(run.record());
     } else {
-      loop.after(EFFECT_POLL_NANOS, () -> awaitEffect(run, deadlineNanos, known));
+      loop.after(EFFECT_POLL_NANOS, () -> awaitEffect(run, deadlineNanos, result));
     }
   }
 
@@ -211,35 +213,35 @@ public final class PlanRunner {
       return; // Healing is in progress, and all callers share its outcome.
     }
 
-    watch.stop();
+    leaderWatcher.stop();
     context.clock.stop();
     runs.values().forEach(Step::abort);
-    context.reconciler.clear(settled -> checkEverything(settled.errors()));
+    context.reconciler.clear(reconciled -> verifyHealed(reconciled.errors()));
   }
 
   /**
    * Returns the links to verify after healing. There are none if nodes connect directly, since they
    * then need no port that answers probes.
    */
-  private List<Link> linksThatCanBreak() {
+  private List<Link> linksToVerify() {
     return cluster.capabilities().contains(Capability.CUT)
         ? context.access.roles.links()
         : List.of();
   }
 
-  private void checkEverything(List<String> errors) {
+  private void verifyHealed(List<String> errors) {
     failedActions = List.copyOf(errors);
     new HealCheck(
             context,
-            linksThatCanBreak(),
+            linksToVerify(),
             cluster.nodes(),
             Set.of(),
             ClusterAccess.HEAL_TIMEOUT,
-            missing -> {
+            unhealed -> {
               List<String> problems = new ArrayList<>(errors);
-              problems.addAll(missing);
+              problems.addAll(unhealed);
               context.nodes.exited.stream()
-                  .filter(node -> !context.nodes.mayRefuse(node))
+                  .filter(node -> !context.nodes.mayRefuseToRun(node))
                   .sorted()
                   .forEach(node -> problems.add(node + " has exited"));
               List<CompletableFuture<List<String>>> waiters = List.copyOf(awaitingHeal);

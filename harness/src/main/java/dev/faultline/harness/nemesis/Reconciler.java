@@ -1,6 +1,6 @@
 package dev.faultline.harness.nemesis;
 
-import dev.faultline.harness.nemesis.Reconciler.Settled;
+import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -15,54 +15,54 @@ final class Reconciler<S> {
   interface Actuator<S> {
 
     /**
-     * Makes one attempt to bring the subject into {@code wanted}, and calls {@code then} exactly
+     * Makes one attempt to bring the subject into {@code desired}, and calls {@code onDone} exactly
      * once with the outcome.
      */
-    void transitionTo(S wanted, Consumer<Settled> then);
+    void transitionTo(S desired, Consumer<ReconcileResult> onDone);
   }
 
   private final Actuator<S> actuator;
-  private S wanted;
-  private List<Consumer<Settled>> waiting = new ArrayList<>();
+  private S desired;
+  private List<Consumer<ReconcileResult>> waiters = new ArrayList<>();
   private boolean busy;
-  private boolean used;
+  private boolean wasRequested;
 
   /** Creates a reconciler for a subject that is in its initial state. */
   Reconciler(S initial, Actuator<S> actuator) {
-    this.wanted = initial;
+    this.desired = initial;
     this.actuator = actuator;
   }
 
   /**
-   * Sets the desired state, and calls {@code then} with the outcome of the attempt that serves this
-   * request.
+   * Sets the desired state, and calls {@code onDone} with the outcome of the attempt that serves
+   * this request.
    */
-  void reconcileTo(S state, Consumer<Settled> then) {
-    used = true;
-    wanted = state;
-    waiting.add(then);
+  void reconcileTo(S state, Consumer<ReconcileResult> onDone) {
+    wasRequested = true;
+    desired = state;
+    waiters.add(onDone);
     attempt();
   }
 
   /**
    * Returns whether a state was ever requested. If not, the subject is still in its initial state.
    */
-  boolean used() {
-    return used;
+  boolean wasRequested() {
+    return wasRequested;
   }
 
   private void attempt() {
-    if (busy || waiting.isEmpty()) {
+    if (busy || waiters.isEmpty()) {
       return;
     }
     busy = true;
-    List<Consumer<Settled>> served = waiting;
-    waiting = new ArrayList<>();
+    List<Consumer<ReconcileResult>> served = waiters;
+    waiters = new ArrayList<>();
     actuator.transitionTo(
-        wanted,
-        settled -> {
+        desired,
+        result -> {
           busy = false;
-          served.forEach(waiter -> waiter.accept(settled));
+          served.forEach(waiter -> waiter.accept(result));
           attempt();
         });
   }
@@ -71,37 +71,37 @@ final class Reconciler<S> {
    * The outcome of an attempt to reach a desired state.
    *
    * @param errors the actions that failed; empty if all succeeded
-   * @param defects those errors that are not the system's refusal of a membership change
+   * @param harnessErrors those errors that are not the system's refusal of a membership change
    * @param skewNanos the time between the first and the last link change; 0 if no link changed
    */
-  record Settled(List<String> errors, List<String> defects, long skewNanos) {
+  record ReconcileResult(List<String> errors, List<String> harnessErrors, long skewNanos) {
 
     /** A successful outcome in which no link changed. */
-    static final Settled OK = new Settled(List.of(), 0);
+    static final ReconcileResult OK = new ReconcileResult(List.of(), 0);
 
-    Settled {
+    ReconcileResult {
       errors = List.copyOf(errors);
-      defects = List.copyOf(defects);
+      harnessErrors = List.copyOf(harnessErrors);
     }
 
-    Settled(List<String> errors, long skewNanos) {
+    ReconcileResult(List<String> errors, long skewNanos) {
       this(errors, errors, skewNanos);
     }
 
-    static Settled refused(String error) {
-      return new Settled(List.of(error), List.of(), 0);
+    static ReconcileResult refused(String error) {
+      return new ReconcileResult(List.of(error), List.of(), 0);
     }
 
-    static Settled failed(String error) {
-      return new Settled(List.of(error), 0);
+    static ReconcileResult failed(String error) {
+      return new ReconcileResult(List.of(error), 0);
     }
 
-    Settled and(Settled other) {
-      List<String> both = new ArrayList<>(errors);
-      both.addAll(other.errors);
-      List<String> allDefects = new ArrayList<>(defects);
-      allDefects.addAll(other.defects);
-      return new Settled(both, allDefects, Math.max(skewNanos, other.skewNanos));
+    ReconcileResult merge(ReconcileResult other) {
+      List<String> allErrors = new ArrayList<>(errors);
+      allErrors.addAll(other.errors);
+      List<String> allHarnessErrors = new ArrayList<>(harnessErrors);
+      allHarnessErrors.addAll(other.harnessErrors);
+      return new ReconcileResult(allErrors, allHarnessErrors, Math.max(skewNanos, other.skewNanos));
     }
   }
 }

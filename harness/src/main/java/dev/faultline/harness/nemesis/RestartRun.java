@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestartRun extends Step {
   /** How long a node may take to shut down before it is killed. */
-  private static final Duration SHUTDOWN_WITHIN = Duration.ofSeconds(5);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final Duration POLL_EVERY = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private enum State {
     WAITING,
@@ -35,7 +35,7 @@ final class RestartRun extends Step {
     ENDED
   }
 
-  private final Restarts restarts;
+  private final RestartScheduler restarts;
   private final String node;
   private final ActiveFault fault;
 
@@ -46,7 +46,10 @@ final class RestartRun extends Step {
   private boolean aborted;
 
   RestartRun(
-      FaultStep step, StepContext context, Restarts restarts, @Nullable FileCorruption corruption) {
+      FaultStep step,
+      StepContext context,
+      RestartScheduler restarts,
+      @Nullable FileCorruption corruption) {
     super(step, context);
     this.restarts = restarts;
     this.fault = step.fault().resolve(step.id(), context.access.roles, null);
@@ -80,7 +83,7 @@ final class RestartRun extends Step {
   }
 
   /** Stops the node, unless it has exited or the upgrade has been called off. */
-  void takeTurn() {
+  void execute() {
     context.access.call(
         () -> context.access.cluster.condition(node),
         ClusterAccess.QUERY_TIMEOUT,
@@ -88,25 +91,27 @@ final class RestartRun extends Step {
           if (state != State.QUEUED) {
             return;
           }
-          Optional<String> obstacle =
-              isUpgrade() ? context.nodes.obstacle(node, isForward()) : Optional.empty();
+          Optional<String> blocker =
+              isUpgrade()
+                  ? context.nodes.versionChangeBlocker(node, isForward())
+                  : Optional.empty();
           if (condition == NodeCondition.EXITED && !context.nodes.hasRefusedRollback(node)) {
-            context.nodes.exited(node);
+            context.nodes.recordExit(node);
             skip(fault.targets(), node + " has exited");
-          } else if (obstacle.isPresent()) {
-            skip(fault.targets(), obstacle.get());
+          } else if (blocker.isPresent()) {
+            skip(fault.targets(), blocker.get());
           } else if (isRollback() && restarts.newVersionDidNotServe()) {
             endUnapplied(
                 fault.targets(),
                 Effect.INEFFECTIVE,
                 "called off, because the new version did not serve both writes and reads");
           } else {
-            stop(isUpgrade() && condition == NodeCondition.RUNNING);
+            stopNode(isUpgrade() && condition == NodeCondition.RUNNING);
           }
         });
   }
 
-  private void stop(boolean gracefully) {
+  private void stopNode(boolean gracefully) {
     state = State.STOPPING;
     record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.PENDING, "");
     context.log.started(record);
@@ -114,10 +119,10 @@ final class RestartRun extends Step {
       kill();
       return;
     }
-    long deadlineNanos = context.access.loop.nowNanos() + SHUTDOWN_WITHIN.toNanos();
+    long deadlineNanos = context.access.loop.nowNanos() + SHUTDOWN_TIMEOUT.toNanos();
     context.reconciler.add(
         fault.mayCrashTargets(true),
-        settled ->
+        result ->
             context.access.call(
                 () -> context.access.cluster.terminate(node),
                 ClusterAccess.ACTION_TIMEOUT,
@@ -132,14 +137,14 @@ final class RestartRun extends Step {
           if (condition == NodeCondition.DOWN || condition == NodeCondition.EXITED) {
             kill();
           } else if (context.access.loop.nowNanos() >= deadlineNanos) {
-            note(
+            updateRecord(
                 Effect.PENDING,
                 "killed, because it did not shut down within "
-                    + SHUTDOWN_WITHIN.toSeconds()
+                    + SHUTDOWN_TIMEOUT.toSeconds()
                     + " s");
             kill();
           } else if (state == State.STOPPING) {
-            context.access.loop.after(POLL_EVERY.toNanos(), () -> awaitShutdown(deadlineNanos));
+            context.access.loop.after(POLL_INTERVAL.toNanos(), () -> awaitShutdown(deadlineNanos));
           }
         });
   }
@@ -150,65 +155,67 @@ final class RestartRun extends Step {
     }
     context.reconciler.add(
         fault,
-        settled -> {
-          reportInjectionErrors(settled);
-          if (state == State.STOPPING && settled.errors().isEmpty()) {
-            change();
+        result -> {
+          reportInjectionErrors(result);
+          if (state == State.STOPPING && result.errors().isEmpty()) {
+            applyChange();
           } else if (state == State.STOPPING) {
-            note(Effect.INEFFECTIVE, node + " could not be stopped");
-            start();
+            updateRecord(Effect.INEFFECTIVE, node + " could not be stopped");
+            startNode();
           }
         });
   }
 
-  private void change() {
+  private void applyChange() {
     state = State.CHANGING;
-    FileCorruption damaging = corruption;
-    if (damaging == null) {
+    FileCorruption fileCorruption = corruption;
+    if (fileCorruption == null) {
       context.access.call(
           () -> context.access.cluster.install(node, isForward()),
           ClusterAccess.LONG_ACTION_TIMEOUT,
           (unused, error) -> {
             if (error == null) {
-              context.nodes.installed(node, isForward());
-              note(Effect.EFFECTIVE, "");
+              context.nodes.recordInstall(node, isForward());
+              updateRecord(Effect.EFFECTIVE, "");
             }
-            changed(error);
+            onChangeApplied(error);
           });
       return;
     }
     context.access.call(
-        () -> context.access.cluster.corrupt(node, damaging),
+        () -> context.access.cluster.corrupt(node, fileCorruption),
         ClusterAccess.LONG_ACTION_TIMEOUT,
         (damage, error) -> {
           if (damage != null && damage.isPresent()) {
-            context.nodes.damaged(node, damage.get());
-            note(Effect.EFFECTIVE, damage.get().description());
+            context.nodes.recordDamage(node, damage.get());
+            updateRecord(Effect.EFFECTIVE, damage.get().description());
           } else if (error == null) {
             boolean restores = step.fault().variant() == CorruptionShape.RESTORE;
-            note(Effect.SKIPPED, restores ? "no data file had changed" : "no data file was found");
+            updateRecord(
+                Effect.SKIPPED, restores ? "no data file had changed" : "no data file was found");
           }
-          changed(error);
+          onChangeApplied(error);
         });
   }
 
-  private void changed(@Nullable Throwable error) {
+  private void onChangeApplied(@Nullable Throwable error) {
     state = State.DOWN;
     if (error != null) {
       // The node's data may be in any state now, so the system is not to blame for what follows.
-      String failure = node + ": " + step.fault().name() + " failed: " + StageFailure.words(error);
-      note(Effect.INEFFECTIVE, failure);
+      String failure =
+          node + ": " + step.fault().name() + " failed: " + StageFailure.message(error);
+      updateRecord(Effect.INEFFECTIVE, failure);
       context.log.killFailed(failure);
     }
-    context.triggers.observed(new Trigger.FaultStarted(step.id()));
+    context.triggers.onEvent(new Trigger.FaultStarted(step.id()));
     if (aborted) {
-      start();
+      startNode();
     } else {
-      context.access.loop.after(step.duration().toNanos(), this::start);
+      context.access.loop.after(step.duration().toNanos(), this::startNode);
     }
   }
 
-  private void start() {
+  private void startNode() {
     if (state != State.STOPPING && state != State.DOWN) {
       return;
     }
@@ -216,8 +223,8 @@ final class RestartRun extends Step {
     context.log.removing(step.id());
     context.reconciler.remove(
         fault,
-        settled -> {
-          reportRemovalErrors(settled);
+        result -> {
+          reportRemovalErrors(result);
           reportStoppedAndHealed();
           if (isUpgrade()) {
             restarts.awaitReady(node, this::end);
@@ -233,12 +240,12 @@ final class RestartRun extends Step {
     switch (state) {
       case WAITING, QUEUED -> abortBeforeStart();
       case STOPPING -> {
-        note(Effect.SKIPPED, "cut short by the end of the main phase");
+        updateRecord(Effect.SKIPPED, "cut short by the end of the main phase");
         // A node that is shutting down still looks healthy, and would not be restarted.
-        context.reconciler.add(fault, settled -> {});
-        start();
+        context.reconciler.add(fault, result -> {});
+        startNode();
       }
-      case DOWN -> start();
+      case DOWN -> startNode();
       case CHANGING, STARTING, ENDED -> {}
     }
   }
@@ -246,6 +253,6 @@ final class RestartRun extends Step {
   @Override
   void onEnd() {
     state = State.ENDED;
-    restarts.ended(this);
+    restarts.onStepEnded(this);
   }
 }

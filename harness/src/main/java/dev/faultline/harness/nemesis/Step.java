@@ -2,7 +2,7 @@ package dev.faultline.harness.nemesis;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.nemesis.Reconciler.Settled;
+import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
 import java.time.Duration;
@@ -56,36 +56,36 @@ abstract sealed class Step permits StepRun, CallFaultRun, RestartRun, FailpointR
   }
 
   /** Sets the record's effect, and appends {@code detail} unless it is empty. */
-  final void note(Effect effect, String detail) {
+  final void updateRecord(Effect effect, String detail) {
     boolean hasBoth = !record.detail().isEmpty() && !detail.isEmpty();
     record = record.with(effect, record.detail() + (hasBoth ? "; " : "") + detail);
   }
 
   final void reportProblem(String problem) {
-    context.log.trouble(step.id() + ": " + problem);
+    context.log.reportProblem(step.id() + ": " + problem);
   }
 
-  final void reportInjectionErrors(Settled settled) {
-    settled.errors().forEach(this::reportProblem);
-    settled.defects().forEach(context.log::injectionFailed);
+  final void reportInjectionErrors(ReconcileResult result) {
+    result.errors().forEach(this::reportProblem);
+    result.harnessErrors().forEach(context.log::injectionFailed);
   }
 
-  final void reportRemovalErrors(Settled settled) {
-    settled.errors().forEach(this::reportProblem);
-    settled.defects().forEach(context.log::removalFailed);
+  final void reportRemovalErrors(ReconcileResult result) {
+    result.errors().forEach(this::reportProblem);
+    result.harnessErrors().forEach(context.log::removalFailed);
   }
 
   /** Records that the fault has stopped, and triggers the steps that wait for that. */
   final void reportStopped() {
     context.log.stopped(record);
-    context.triggers.observed(new Trigger.FaultStopped(step.id()));
+    context.triggers.onEvent(new Trigger.FaultStopped(step.id()));
   }
 
   /** Like {@link #reportStopped}, for a fault whose healing needs no check. */
   final void reportStoppedAndHealed() {
     context.log.stopped(record);
     context.log.healed(step.id());
-    context.triggers.observed(new Trigger.FaultStopped(step.id()));
+    context.triggers.onEvent(new Trigger.FaultStopped(step.id()));
   }
 
   /** Ends the step with the problems that a {@link HealCheck} has found. */

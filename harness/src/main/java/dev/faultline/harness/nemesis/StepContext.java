@@ -15,7 +15,7 @@ final class StepContext {
   final PlanClock clock;
   final Triggers triggers;
   final NodeStates nodes;
-  final LeaderFinder leaders;
+  final LeaderFinder leaderFinder;
   final ClusterReconciler reconciler;
 
   /** Called whenever a step has ended. */
@@ -37,7 +37,7 @@ final class StepContext {
     this.clock = new PlanClock(access.loop);
     this.triggers = new Triggers(clock);
     this.nodes = new NodeStates(settings, log);
-    this.leaders = new LeaderFinder(access);
+    this.leaderFinder = new LeaderFinder(access);
     NodeActuator.Listener listener =
         new NodeActuator.Listener() {
           @Override
@@ -48,8 +48,8 @@ final class StepContext {
           @Override
           public void restarted(String node) {
             access.silentSinceRestart.add(node);
-            nodes.restarted(node);
-            triggers.observed(new Trigger.NodeRestarted(node));
+            nodes.recordRestart(node);
+            triggers.onEvent(new Trigger.NodeRestarted(node));
           }
 
           @Override
@@ -59,7 +59,7 @@ final class StepContext {
         };
     this.reconciler =
         new ClusterReconciler(
-            access, node -> new NodeActuator(node, access, nodes, settings.wipes(), listener));
+            access, node -> new NodeActuator(node, access, nodes, settings.wipesData(), listener));
   }
 
   /** Runs {@code task} after {@code delay}, unless all faults are healed first. */

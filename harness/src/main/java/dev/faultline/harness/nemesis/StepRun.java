@@ -39,20 +39,20 @@ final class StepRun extends Step {
     ENDED
   }
 
-  private final TargetLookup targets;
+  private final TargetLookup targetLookup;
   private State state = State.WAITING;
-  private boolean overtime;
+  private boolean isExtended;
 
   /** Whether the overtime expired before the fault had been applied. */
-  private boolean isLate;
+  private boolean expiredBeforeApplied;
 
   private @Nullable ActiveFault active;
-  private @Nullable Evidence evidence;
-  private @Nullable ConditionWait wait;
+  private @Nullable EffectVerifier verifier;
+  private @Nullable ConditionWait conditionWait;
 
   StepRun(FaultStep step, StepContext context) {
     super(step, context);
-    this.targets = new TargetLookup(step, context, this::inject, this::skip);
+    this.targetLookup = new TargetLookup(step, context, this::inject, this::skip);
   }
 
   @Override
@@ -61,78 +61,80 @@ final class StepRun extends Step {
       return;
     }
     state = State.LOOKING_UP;
-    targets.find();
+    targetLookup.find();
   }
 
-  private void inject(ActiveFault fault, String found) {
+  private void inject(ActiveFault fault, String leaderDetail) {
     state = State.ACTIVE;
     active = fault;
-    record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.PENDING, found);
+    record =
+        new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.PENDING, leaderDetail);
     if (step.fault().kind() instanceof CustomFault custom
         && context.access.customFaults.isMaintenance(custom)) {
-      perform(custom, fault.targets().getFirst());
+      runMaintenance(custom, fault.targets().getFirst());
       return;
     }
     context.log.started(record);
     fault.targets().forEach(context.nodes.lastObserved::remove);
-    setTimer(step.duration(), this::timeIsUp);
+    setTimer(step.duration(), this::onDurationElapsed);
     context.reconciler.add(
         fault,
-        settled -> {
-          reportInjectionErrors(settled); // Report even failures that arrive late.
+        result -> {
+          reportInjectionErrors(result); // Report even failures that arrive late.
           if (state != State.ACTIVE) {
             return;
           }
-          if (!settled.errors().isEmpty() && isMembershipChange()) {
+          if (!result.errors().isEmpty() && isMembershipChange()) {
             remove("the cluster did not agree");
             return;
           }
-          if (overtime && !settled.errors().isEmpty()) {
+          if (isExtended && !result.errors().isEmpty()) {
             remove(""); // Applying the fault used up its duration and then failed.
             return;
           }
-          if (settled.errors().isEmpty()) {
-            context.log.placed(step.id());
+          if (result.errors().isEmpty()) {
+            context.log.applied(step.id());
           }
-          note(
+          updateRecord(
               record.effect(),
-              settled.skewNanos() == 0
+              result.skewNanos() == 0
                   ? ""
-                  : "its links changed within " + NumberText.duration(settled.skewNanos()));
-          if (isLate) {
-            beginOvertime();
+                  : "its links changed within " + NumberText.duration(result.skewNanos()));
+          if (expiredBeforeApplied) {
+            extendDuration();
           }
-          poll(fault);
+          verifyEffect(fault);
           step.until().ifPresent(condition -> await(condition, fault));
-          context.triggers.observed(new Trigger.FaultStarted(step.id()));
+          context.triggers.onEvent(new Trigger.FaultStarted(step.id()));
         });
   }
 
-  private void perform(CustomFault operation, String node) {
+  private void runMaintenance(CustomFault operation, String node) {
     state = State.PERFORMING;
-    context.log.isMaintenance(step.id());
+    context.log.markMaintenance(step.id());
     context.log.started(record);
-    context.log.placed(step.id());
+    context.log.applied(step.id());
     context.access.call(
         () -> context.access.customFaults.perform(operation, node),
         step.duration(),
         (unused, error) -> {
           if (error == null) {
-            performed(Effect.EFFECTIVE, "it finished");
+            onMaintenanceDone(Effect.EFFECTIVE, "it finished");
           } else if (StageFailure.cause(error) instanceof Maintenance.RejectedException) {
-            performed(Effect.SKIPPED, StageFailure.words(error));
+            onMaintenanceDone(Effect.SKIPPED, StageFailure.message(error));
           } else if (Defects.isProgrammingError(error)) {
-            performed(Effect.INEFFECTIVE, "it threw " + StageFailure.cause(error));
+            onMaintenanceDone(Effect.INEFFECTIVE, "it threw " + StageFailure.cause(error));
           } else {
-            performed(Effect.EFFECTIVE, "it did not finish: " + StageFailure.words(error));
+            onMaintenanceDone(
+                Effect.EFFECTIVE, "it did not finish: " + StageFailure.message(error));
           }
         });
-    context.triggers.observed(new Trigger.FaultStarted(step.id()));
+    context.triggers.onEvent(new Trigger.FaultStarted(step.id()));
   }
 
-  private void performed(Effect effect, String outcome) {
+  private void onMaintenanceDone(Effect effect, String outcome) {
     if (state == State.PERFORMING) {
-      conclude(effect, outcome);
+      recordEffect(effect, outcome);
       reportStoppedAndHealed();
       end();
     }
@@ -140,104 +142,105 @@ final class StepRun extends Step {
 
   /** Polls until {@code condition} holds, and then ends the fault as if its time were up. */
   private void await(EndCondition condition, ActiveFault fault) {
-    wait =
+    conditionWait =
         new ConditionWait(
             condition,
             fault.targets(),
             context,
             () -> {
-              if (state == State.ACTIVE && !overtime) {
+              if (state == State.ACTIVE && !isExtended) {
                 cancelTimer();
-                timeIsUp();
+                onDurationElapsed();
               }
             });
-    wait.poll();
+    conditionWait.poll();
   }
 
   long missingWrites() {
-    return wait == null ? 0 : wait.missingWrites();
+    return conditionWait == null ? 0 : conditionWait.missingWrites();
   }
 
   List<String> activeTargets() {
     return state == State.ACTIVE ? record.targets() : List.of();
   }
 
-  private void poll(ActiveFault fault) {
-    Evidence collecting =
-        new Evidence(
+  private void verifyEffect(ActiveFault fault) {
+    EffectVerifier newVerifier =
+        new EffectVerifier(
             fault,
             step.duration(),
             context,
-            seen -> {
-              conclude(seen.effect(), seen.detail());
-              if (overtime) {
+            confirmed -> {
+              recordEffect(confirmed.effect(), confirmed.detail());
+              if (isExtended) {
                 remove("");
               }
             });
-    evidence = collecting;
-    collecting.poll();
+    verifier = newVerifier;
+    newVerifier.poll();
   }
 
-  private void timeIsUp() {
-    if (state == State.ACTIVE && needsConfirmation(evidence)) {
-      beginOvertime();
+  private void onDurationElapsed() {
+    if (state == State.ACTIVE && needsConfirmation(verifier)) {
+      extendDuration();
     } else {
       remove("");
     }
   }
 
-  private void beginOvertime() {
-    overtime = true;
-    setTimer(step.duration(), this::overtimeIsUp);
+  private void extendDuration() {
+    isExtended = true;
+    setTimer(step.duration(), this::onExtensionElapsed);
   }
 
   /**
    * Ends the fault, unless it is still being applied. The pending actions have timeouts, and the
    * removal would have to wait for them anyway.
    */
-  private void overtimeIsUp() {
-    if (evidence == null && !isMembershipChange()) {
-      isLate = true;
+  private void onExtensionElapsed() {
+    if (verifier == null && !isMembershipChange()) {
+      expiredBeforeApplied = true;
     } else {
       remove("");
     }
   }
 
-  private boolean needsConfirmation(@Nullable Evidence collected) {
-    return collected == null
-        || collected.isContradicted()
-        || (collected.hasSeenNothing() && !context.effectiveKinds.contains(step.fault().kind()));
+  private boolean needsConfirmation(@Nullable EffectVerifier currentVerifier) {
+    return currentVerifier == null
+        || currentVerifier.isContradicted()
+        || (currentVerifier.awaitsFirstConfirmation()
+            && !context.effectiveKinds.contains(step.fault().kind()));
   }
 
-  private void remove(String why) {
+  private void remove(String reason) {
     ActiveFault fault = active;
     if (state != State.ACTIVE || fault == null) {
       return;
     }
     state = State.HEALING;
-    Evidence collected = evidence;
-    if (collected == null) {
-      conclude(
-          why.isEmpty() && !isMembershipChange() ? Effect.INEFFECTIVE : Effect.SKIPPED,
+    EffectVerifier currentVerifier = verifier;
+    if (currentVerifier == null) {
+      recordEffect(
+          reason.isEmpty() && !isMembershipChange() ? Effect.INEFFECTIVE : Effect.SKIPPED,
           "it was not in place before its time was up");
-    } else if (collected.effect() == Effect.PENDING) {
-      collected.stop();
-      if (collected.isSeenByProbes()) {
-        conclude(collected.effect(), collected.detail());
+    } else if (currentVerifier.effect() == Effect.PENDING) {
+      currentVerifier.stop();
+      if (currentVerifier.isConfirmedByProbes()) {
+        recordEffect(currentVerifier.effect(), currentVerifier.detail());
       } else { // The schedule of later faults depends on probes only, in simulation too.
-        note(collected.effect(), collected.detail());
+        updateRecord(currentVerifier.effect(), currentVerifier.detail());
       }
     }
-    note(record.effect(), why);
-    if (wait != null) {
-      note(record.effect(), wait.stop());
+    updateRecord(record.effect(), reason);
+    if (conditionWait != null) {
+      updateRecord(record.effect(), conditionWait.stop());
     }
     context.log.removing(step.id());
     context.reconciler.remove(
         fault,
-        settled -> {
-          settled.defects().forEach(context.log::removalFailed);
-          onRemoved(fault, settled.errors());
+        result -> {
+          result.harnessErrors().forEach(context.log::removalFailed);
+          onRemoved(fault, result.errors());
         });
   }
 
@@ -262,10 +265,10 @@ final class StepRun extends Step {
     new HealCheck(
             context,
             fault.observedLinks(context.access.cluster.nodes()),
-            brokenNodes(fault),
+            affectedNodes(fault),
             fault.disconnected(),
             ClusterAccess.HEAL_TIMEOUT,
-            this::checked)
+            this::onHealChecked)
         .poll();
   }
 
@@ -279,14 +282,14 @@ final class StepRun extends Step {
             .allMatch(node -> context.nodes.lastObserved.get(node) == condition);
   }
 
-  private static List<String> brokenNodes(ActiveFault fault) {
+  private static List<String> affectedNodes(ActiveFault fault) {
     if (fault.mayCrashTargets()) {
       return fault.targets();
     }
-    return fault.halted().isEmpty() ? fault.withDiskFaults() : fault.halted();
+    return fault.halted().isEmpty() ? fault.diskFaultNodes() : fault.halted();
   }
 
-  private void checked(List<String> problems) {
+  private void onHealChecked(List<String> problems) {
     if (state == State.HEALING) {
       endAfterHealCheck(problems);
     }
@@ -296,9 +299,10 @@ final class StepRun extends Step {
   void abort() {
     switch (state) {
       case WAITING -> abortBeforeStart();
-      case LOOKING_UP -> abortLookup(targets);
+      case LOOKING_UP -> abortLookup(targetLookup);
       case ACTIVE -> remove("cut short by the end of the main phase");
-      case PERFORMING -> performed(Effect.EFFECTIVE, "the main phase ended before it finished");
+      case PERFORMING ->
+          onMaintenanceDone(Effect.EFFECTIVE, "the main phase ended before it finished");
       case HEALING, ENDED -> {}
     }
   }
@@ -308,10 +312,10 @@ final class StepRun extends Step {
     state = State.ENDED;
   }
 
-  private void conclude(Effect effect, String detail) {
+  private void recordEffect(Effect effect, String detail) {
     if (effect == Effect.EFFECTIVE) {
       context.effectiveKinds.add(step.fault().kind());
     }
-    note(effect, detail);
+    updateRecord(effect, detail);
   }
 }

@@ -29,37 +29,37 @@ final class TargetLookup {
    * How long a fault waits for a leader. Starting nodes and electing a leader takes up to five
    * seconds; after a longer wait, the fault would no longer meet the planned situation.
    */
-  private static final Duration LEADER_WITHIN = Duration.ofSeconds(5);
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * The longer wait for the first fault of a kind, without which the run would not test what was
    * requested.
    */
-  private static final Duration FIRST_LEADER_WITHIN = Duration.ofSeconds(15);
+  private static final Duration FIRST_FAULT_LEADER_TIMEOUT = Duration.ofSeconds(15);
 
   private final FaultStep step;
   private final StepContext context;
-  private final BiConsumer<ActiveFault, String> found;
-  private final BiConsumer<List<String>, String> missed;
+  private final BiConsumer<ActiveFault, String> onResolved;
+  private final BiConsumer<List<String>, String> onSkipped;
   private boolean waited;
   private boolean cancelled;
 
   /**
    * Creates a lookup.
    *
-   * @param found receives the fault with its targets, and a description of the leader if one was
-   *     needed
-   * @param missed receives the targets, if known, and the reason why the fault cannot be applied
+   * @param onResolved receives the fault with its targets, and a description of the leader if one
+   *     was needed
+   * @param onSkipped receives the targets, if known, and the reason why the fault cannot be applied
    */
   TargetLookup(
       FaultStep step,
       StepContext context,
-      BiConsumer<ActiveFault, String> found,
-      BiConsumer<List<String>, String> missed) {
+      BiConsumer<ActiveFault, String> onResolved,
+      BiConsumer<List<String>, String> onSkipped) {
     this.step = step;
     this.context = context;
-    this.found = found;
-    this.missed = missed;
+    this.onResolved = onResolved;
+    this.onSkipped = onSkipped;
   }
 
   /** Cancels the lookup. No callback is called afterwards. */
@@ -69,7 +69,7 @@ final class TargetLookup {
 
   void find() {
     if (step.fault().needsLeader()) {
-      Duration timeout = isFirstTimedOfKind() ? FIRST_LEADER_WITHIN : LEADER_WITHIN;
+      Duration timeout = isFirstTimedOfKind() ? FIRST_FAULT_LEADER_TIMEOUT : LEADER_TIMEOUT;
       findLeader(context.access.loop.nowNanos() + timeout.toNanos());
     } else {
       resolveTargets(null);
@@ -82,7 +82,7 @@ final class TargetLookup {
   }
 
   private void findLeader(long deadlineNanos) {
-    context.leaders.find(
+    context.leaderFinder.find(
         FaultScope.of(step.fault().spec(), context.access.roles).leaderCandidates(),
         leader -> {
           if (cancelled) {
@@ -94,7 +94,7 @@ final class TargetLookup {
             context.access.loop.after(
                 ClusterAccess.POLL_INTERVAL.toNanos(), () -> findLeader(deadlineNanos));
           } else {
-            missed.accept(List.of(), "no leader was found");
+            onSkipped.accept(List.of(), "no leader was found");
           }
         });
   }
@@ -115,20 +115,21 @@ final class TargetLookup {
         step.fault()
             .resolve(step.id(), context.access.roles, leader == null ? null : leader.node())
             .mayCrashTargets(offer.filter(OfferedFault::mayCrashNodes).isPresent());
-    String leading = leader == null ? "" : "leader " + leader.node() + " of term " + leader.term();
+    String leaderDetail =
+        leader == null ? "" : "leader " + leader.node() + " of term " + leader.term();
     // A fault on a node needs that node to be running; a cluster-wide fault finds a running node
     // itself.
-    List<String> hit =
-        offer.filter(own -> own.reach() != Reach.CLUSTER).isPresent()
+    List<String> nodesToCheck =
+        offer.filter(offered -> offered.reach() != Reach.CLUSTER).isPresent()
             ? fault.targets()
             : fault.halted();
-    if (hit.isEmpty()) {
-      awaitAnswers(fault, leading);
+    if (nodesToCheck.isEmpty()) {
+      awaitReachable(fault, leaderDetail);
       return;
     }
     Map<String, NodeCondition> conditions = new HashMap<>();
-    int[] open = {hit.size()};
-    for (String node : hit) {
+    int[] pending = {nodesToCheck.size()};
+    for (String node : nodesToCheck) {
       context.access.call(
           () -> context.access.cluster.condition(node),
           ClusterAccess.QUERY_TIMEOUT,
@@ -136,8 +137,8 @@ final class TargetLookup {
             if (condition != null) {
               conditions.put(node, condition);
             }
-            if (--open[0] == 0) {
-              hitThoseAlive(fault, conditions, leading);
+            if (--pending[0] == 0) {
+              selectLiveTargets(fault, conditions, leaderDetail);
             }
           });
     }
@@ -149,9 +150,9 @@ final class TargetLookup {
    * wait lasts at most the fault's duration. Later faults do not wait, and neither do faults
    * triggered by an event, for which milliseconds matter.
    */
-  private void awaitAnswers(ActiveFault fault, String leading) {
+  private void awaitReachable(ActiveFault fault, String leaderDetail) {
     if (waited || !isFirstTimedOfKind()) {
-      found.accept(fault, leading);
+      onResolved.accept(fault, leaderDetail);
       return;
     }
     waited = true;
@@ -169,24 +170,24 @@ final class TargetLookup {
         .poll();
   }
 
-  private void hitThoseAlive(
-      ActiveFault fault, Map<String, NodeCondition> conditions, String leading) {
+  private void selectLiveTargets(
+      ActiveFault fault, Map<String, NodeCondition> conditions, String leaderDetail) {
     if (cancelled) {
       return;
     }
     List<String> alive =
-        fault.targets().stream().filter(node -> canHit(node, conditions.get(node))).toList();
+        fault.targets().stream().filter(node -> canTarget(node, conditions.get(node))).toList();
     if (alive.isEmpty()) {
-      missed.accept(fault.targets(), "every target was down or stopped already");
+      onSkipped.accept(fault.targets(), "every target was down or stopped already");
     } else {
-      found.accept(fault.hitting(alive), leading);
+      onResolved.accept(fault.withTargets(alive), leaderDetail);
     }
   }
 
-  private boolean canHit(String node, @Nullable NodeCondition condition) {
+  private boolean canTarget(String node, @Nullable NodeCondition condition) {
     return switch (condition) {
       case EXITED -> {
-        context.nodes.exited(node);
+        context.nodes.recordExit(node);
         yield false;
       }
       case ABSENT -> false;

@@ -8,10 +8,10 @@ import java.util.List;
 /** Starts the steps of a plan when their triggers fire. Confined to the event loop. */
 final class Triggers {
 
-  private record Waiting(Trigger.After trigger, Runnable start) {}
+  private record PendingStep(Trigger.After trigger, Runnable start) {}
 
   private final PlanClock clock;
-  private final List<Waiting> waiting = new ArrayList<>();
+  private final List<PendingStep> waiting = new ArrayList<>();
 
   Triggers(PlanClock clock) {
     this.clock = clock;
@@ -20,14 +20,14 @@ final class Triggers {
   /** Runs {@code start} once {@code trigger} fires. A time is relative to this call. */
   void add(Trigger trigger, Runnable start) {
     switch (trigger) {
-      case Trigger.At(Duration since) -> startAfter(since, start);
-      case Trigger.After after -> waiting.add(new Waiting(after, start));
+      case Trigger.At(Duration offset) -> startAfter(offset, start);
+      case Trigger.After after -> waiting.add(new PendingStep(after, start));
     }
   }
 
   /** Schedules the steps that wait for {@code event}. */
-  void observed(Trigger.Event event) {
-    for (Waiting step : List.copyOf(waiting)) {
+  void onEvent(Trigger.Event event) {
+    for (PendingStep step : List.copyOf(waiting)) {
       if (matches(step.trigger().event(), event)) {
         waiting.remove(step);
         startAfter(step.trigger().delay(), step.start());

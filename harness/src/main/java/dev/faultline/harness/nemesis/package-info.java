@@ -26,7 +26,7 @@
  * paused. Once its process is observed to be stopped, the fault is effective. At 15 s, n2 is
  * resumed and observed to run, and the history gets {@code stop … "effect":"effective"}.
  *
- * <p>Tested by {@code PlanRunnerTest} and {@code EvidenceTest}.
+ * <p>Tested by {@code PlanRunnerTest} and {@code EffectVerifierTest}.
  */
 @NullMarked
 package dev.faultline.harness.nemesis;

@@ -8,7 +8,7 @@ import dev.faultline.checkers.history.HistoryLines;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
-import dev.faultline.results.WallReading;
+import dev.faultline.results.WallClockAnchor;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,18 +36,18 @@ final class ChaosHistory {
    * Placeholder for the planned fault kind if no external fault overlapped the main phase, so that
    * the run does not count as a meaningful test.
    */
-  private static final String NONE = "of another tool";
+  private static final String PLACEHOLDER_KIND = "of another tool";
 
   private final Path file;
-  private final List<ChaosLog.Told> faults;
+  private final List<ChaosLog.ExternalFault> faults;
 
   // Collected by the first pass over the history: the wall-clock reading and the phase times.
-  private @Nullable WallReading clock;
-  private long mainNanos;
-  private long healNanos = Long.MAX_VALUE;
+  private @Nullable WallClockAnchor clock;
+  private long mainStartNanos;
+  private long healStartNanos = Long.MAX_VALUE;
   private long lastNanos;
 
-  private ChaosHistory(Path file, List<ChaosLog.Told> faults) {
+  private ChaosHistory(Path file, List<ChaosLog.ExternalFault> faults) {
     this.file = file;
     this.faults = faults;
   }
@@ -57,19 +57,19 @@ final class ChaosHistory {
    *
    * @throws IOException if the history cannot be read or written, or contains no wall-clock reading
    */
-  static void add(Path history, List<ChaosLog.Told> faults) throws IOException {
-    ChaosHistory added = new ChaosHistory(history, faults);
-    HistoryReader.scan(history, (unused, event, unused2) -> added.look(event));
-    added.write();
+  static void add(Path history, List<ChaosLog.ExternalFault> faults) throws IOException {
+    ChaosHistory merger = new ChaosHistory(history, faults);
+    HistoryReader.scan(history, (unused, event, unused2) -> merger.scanEvent(event));
+    merger.write();
   }
 
-  private void look(Event event) {
+  private void scanEvent(Event event) {
     lastNanos = event.timeNanos();
     if (event.isNemesis()) {
       clock = NemesisEvents.clockIn(event).orElse(clock);
       switch (Members.text(event.value(), "phase")) {
-        case Phase.MAIN -> mainNanos = lastNanos;
-        case Phase.HEAL -> healNanos = lastNanos;
+        case Phase.MAIN -> mainStartNanos = lastNanos;
+        case Phase.HEAL -> healStartNanos = lastNanos;
         default -> {
           // Other phases do not delimit the clients' main phase.
         }
@@ -78,23 +78,24 @@ final class ChaosHistory {
   }
 
   private void write() throws IOException {
-    WallReading wall = clock;
+    WallClockAnchor wall = clock;
     if (wall == null) {
       throw new IOException(file + " does not record the wall-clock time at which the run started");
     }
     Set<String> planned = new LinkedHashSet<>();
     Queue<Event> events = events(wall, planned);
     if (planned.isEmpty()) {
-      planned.add(NONE);
+      planned.add(PLACEHOLDER_KIND);
     }
-    Path whole = file.resolveSibling(file.getFileName() + ".new");
-    try (BufferedWriter out = Files.newBufferedWriter(whole)) {
+    Path tempFile = file.resolveSibling(file.getFileName() + ".new");
+    try (BufferedWriter out = Files.newBufferedWriter(tempFile)) {
       int[] index = {0};
       StringBuilder line = new StringBuilder();
       HistoryReader.scan(
           file,
           (unused, event, unused2) -> {
-            if (!Members.text(event.value(), FaultWindows.TOLD_BY).isEmpty() && event.isNemesis()) {
+            if (!Members.text(event.value(), FaultWindows.REPORTED_BY).isEmpty()
+                && event.isNemesis()) {
               return;
             }
             while (!events.isEmpty() && events.element().timeNanos() < event.timeNanos()) {
@@ -109,23 +110,23 @@ final class ChaosHistory {
       }
       out.append(line);
     }
-    Files.move(whole, file, StandardCopyOption.REPLACE_EXISTING);
+    Files.move(tempFile, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
   /**
    * Returns the start and stop events of the faults that overlap the run, sorted by time. Adds the
    * names of those that overlap the main phase to {@code planned}.
    */
-  private Queue<Event> events(WallReading wall, Set<String> planned) {
+  private Queue<Event> events(WallClockAnchor wall, Set<String> planned) {
     List<Event> events = new ArrayList<>();
     int number = 0;
-    for (ChaosLog.Told fault : faults) {
+    for (ChaosLog.ExternalFault fault : faults) {
       long begin = Math.max(wall.nanosAt(fault.begin()), wall.nanos());
       long end = wall.nanosAt(fault.end());
       if (begin > lastNanos || end < wall.nanos()) {
         continue;
       }
-      if (begin < healNanos && end > mainNanos) {
+      if (begin < healStartNanos && end > mainStartNanos) {
         planned.add(fault.fault());
       }
       Json.Obj value = value("x" + ++number, fault);
@@ -138,14 +139,14 @@ final class ChaosHistory {
     return new ArrayDeque<>(events);
   }
 
-  private static Json.Obj value(String id, ChaosLog.Told fault) {
+  private static Json.Obj value(String id, ChaosLog.ExternalFault fault) {
     Map<String, Json> value = new LinkedHashMap<>();
     value.put("id", Json.of(id));
     value.put("fault", Json.of(fault.fault()));
     value.put("targets", new Json.Array(fault.nodes().stream().map(Json::of).toList()));
-    value.put("effect", Json.of(Effect.EFFECTIVE.word()));
+    value.put("effect", Json.of(Effect.EFFECTIVE.label()));
     value.put("detail", Json.of((fault.fault() + " " + String.join(", ", fault.nodes())).strip()));
-    value.put(FaultWindows.TOLD_BY, Json.of("another tool"));
+    value.put(FaultWindows.REPORTED_BY, Json.of("another tool"));
     return new Json.Obj(value);
   }
 
@@ -156,7 +157,9 @@ final class ChaosHistory {
         ? NemesisEvents.event(
             event.timeNanos(),
             event.f(),
-            value.with(FaultWindows.TOLD, new Json.Array(kinds.stream().map(Json::of).toList())))
+            value.with(
+                FaultWindows.EXTERNAL_FAULTS,
+                new Json.Array(kinds.stream().map(Json::of).toList())))
         : event;
   }
 }

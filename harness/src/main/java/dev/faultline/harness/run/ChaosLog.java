@@ -22,16 +22,16 @@ import java.util.regex.Pattern;
  * applies to the whole cluster.
  *
  * @param faults the faults, in the order in which they were reported
- * @param complaints an error message for each line that could not be parsed
+ * @param errors an error message for each line that could not be parsed
  */
-record ChaosLog(List<Told> faults, List<String> complaints) {
+record ChaosLog(List<ExternalFault> faults, List<String> errors) {
 
-  private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.:/-]*");
+  private static final Pattern FAULT_NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.:/-]*");
   private static final Pattern SECONDS = Pattern.compile("\\d+(\\.\\d+)?");
-  private static final Splitter BLANKS = Splitter.onPattern("\\s+").omitEmptyStrings();
+  private static final Splitter WHITESPACE = Splitter.onPattern("\\s+").omitEmptyStrings();
 
   /** Exclusive upper bound for a Unix time in seconds. Larger values are probably milliseconds. */
-  private static final long LATEST_SECOND = 100_000_000_000L;
+  private static final long MAX_EPOCH_SECOND = 100_000_000_000L;
 
   /**
    * A fault reported by the external tool.
@@ -39,93 +39,99 @@ record ChaosLog(List<Told> faults, List<String> complaints) {
    * @param begin the start time, or {@link Instant#MIN} if only the end was reported
    * @param end the end time, or {@link Instant#MAX} if no end was reported
    */
-  record Told(String fault, List<String> nodes, Instant begin, Instant end) {}
+  record ExternalFault(String fault, List<String> nodes, Instant begin, Instant end) {}
 
-  private record What(String fault, List<String> nodes) {}
+  private record FaultKey(String fault, List<String> nodes) {}
 
   /**
    * Reads and parses {@code file}.
    *
-   * @param names maps each name that the tool may use to the node that it denotes
+   * @param nodeAliases maps each name that the tool may use to the node that it denotes
    */
-  static ChaosLog read(Path file, Map<String, String> names) throws IOException {
-    return of(TextFile.read(file), String.valueOf(file.getFileName()), names);
+  static ChaosLog read(Path file, Map<String, String> nodeAliases) throws IOException {
+    return parse(TextFile.read(file), String.valueOf(file.getFileName()), nodeAliases);
   }
 
-  static ChaosLog of(String text, String place, Map<String, String> names) {
-    Map<What, Instant> begun = new LinkedHashMap<>();
-    List<Told> faults = new ArrayList<>();
-    List<String> complaints = new ArrayList<>();
+  static ChaosLog parse(String text, String fileName, Map<String, String> nodeAliases) {
+    Map<FaultKey, Instant> startTimes = new LinkedHashMap<>();
+    List<ExternalFault> faults = new ArrayList<>();
+    List<String> errors = new ArrayList<>();
     List<String> lines = text.lines().toList();
     for (int i = 0; i < lines.size(); i++) {
-      List<String> words = BLANKS.splitToList(lines.get(i).replaceFirst("(^|\\s)#.*", ""));
-      boolean isTorn = i == lines.size() - 1 && !text.endsWith("\n");
+      List<String> fields = WHITESPACE.splitToList(lines.get(i).replaceFirst("(^|\\s)#.*", ""));
+      boolean isPartialLine = i == lines.size() - 1 && !text.endsWith("\n");
       try {
-        if (!words.isEmpty()) {
-          take(words, names, begun, faults);
+        if (!fields.isEmpty()) {
+          parseLine(fields, nodeAliases, startTimes, faults);
         }
       } catch (IllegalArgumentException e) {
-        if (!isTorn) { // An unterminated last line is still being written.
-          complaints.add("%s, line %d: %s".formatted(place, i + 1, e.getMessage()));
+        if (!isPartialLine) { // An unterminated last line is still being written.
+          errors.add("%s, line %d: %s".formatted(fileName, i + 1, e.getMessage()));
         }
       }
     }
-    begun.forEach(
-        (what, since) -> faults.add(new Told(what.fault(), what.nodes(), since, Instant.MAX)));
-    return new ChaosLog(List.copyOf(faults), List.copyOf(complaints));
+    startTimes.forEach((key, start) ->
+        faults.add(new ExternalFault(key.fault(), key.nodes(), start, Instant.MAX)));
+    return new ChaosLog(List.copyOf(faults), List.copyOf(errors));
   }
 
-  private static void take(
-      List<String> words, Map<String, String> names, Map<What, Instant> begun, List<Told> faults) {
-    if (words.size() < 3 || words.size() > 4) {
+  private static void parseLine(
+      List<String> fields,
+      Map<String, String> nodeAliases,
+      Map<FaultKey, Instant> startTimes,
+      List<ExternalFault> faults) {
+    if (fields.size() < 3 || fields.size() > 4) {
       throw new IllegalArgumentException(
           "invalid line '%s'; expected a time, a fault name, the nodes, and 'begin' or 'end'"
-              .formatted(String.join(" ", words)));
+              .formatted(String.join(" ", fields)));
     }
-    Instant time = time(words.getFirst());
-    if (!WORD.matcher(words.get(1)).matches()) {
-      throw new IllegalArgumentException("'" + words.get(1) + "' is not a valid fault name");
+    Instant time = parseTime(fields.getFirst());
+    if (!FAULT_NAME.matcher(fields.get(1)).matches()) {
+      throw new IllegalArgumentException("'" + fields.get(1) + "' is not a valid fault name");
     }
-    What what = new What(words.get(1), words.size() == 3 ? List.of() : nodes(words.get(2), names));
-    switch (words.getLast()) {
-      case "begin" -> begun.putIfAbsent(what, time);
+    FaultKey key =
+        new FaultKey(
+            fields.get(1), fields.size() == 3 ? List.of() : nodes(fields.get(2), nodeAliases));
+    switch (fields.getLast()) {
+      case "begin" -> startTimes.putIfAbsent(key, time);
       case "end" -> {
-        Instant since = begun.remove(what);
-        faults.add(new Told(what.fault(), what.nodes(), since == null ? Instant.MIN : since, time));
+        Instant start = startTimes.remove(key);
+        faults.add(
+            new ExternalFault(key.fault(), key.nodes(), start == null ? Instant.MIN : start, time));
       }
       default ->
           throw new IllegalArgumentException(
-              "expected 'begin' or 'end', found '" + words.getLast() + "'");
+              "expected 'begin' or 'end', found '" + fields.getLast() + "'");
     }
   }
 
-  private static Instant time(String word) {
-    if (SECONDS.matcher(word).matches()) {
-      BigDecimal seconds = new BigDecimal(word);
-      if (seconds.longValue() >= LATEST_SECOND) {
-        throw new IllegalArgumentException("'" + word + "' is not a valid Unix time in seconds");
+  private static Instant parseTime(String field) {
+    if (SECONDS.matcher(field).matches()) {
+      BigDecimal seconds = new BigDecimal(field);
+      if (seconds.longValue() >= MAX_EPOCH_SECOND) {
+        throw new IllegalArgumentException("'" + field + "' is not a valid Unix time in seconds");
       }
       return Instant.ofEpochSecond(
           seconds.longValue(), seconds.remainder(BigDecimal.ONE).movePointRight(9).longValue());
     }
     try {
-      return OffsetDateTime.parse(word).toInstant();
+      return OffsetDateTime.parse(field).toInstant();
     } catch (DateTimeException e) {
       throw new IllegalArgumentException(
           "'%s' is not a valid time; use a form such as 2026-11-23T15:45:21.5Z or 1795794321.5"
-              .formatted(word),
+              .formatted(field),
           e);
     }
   }
 
-  private static List<String> nodes(String word, Map<String, String> names) {
+  private static List<String> nodes(String field, Map<String, String> nodeAliases) {
     Set<String> nodes = new LinkedHashSet<>();
-    for (String name : Splitter.on(',').omitEmptyStrings().split(word)) {
-      String node = names.get(name);
+    for (String name : Splitter.on(',').omitEmptyStrings().split(field)) {
+      String node = nodeAliases.get(name);
       if (node == null) {
         throw new IllegalArgumentException(
             "unknown node '%s'; the nodes are %s"
-                .formatted(name, String.join(", ", new LinkedHashSet<>(names.values()))));
+                .formatted(name, String.join(", ", new LinkedHashSet<>(nodeAliases.values()))));
       }
       nodes.add(node);
     }

@@ -3,7 +3,7 @@ package dev.faultline.harness.run;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.ledger.RunLedger;
-import dev.faultline.harness.process.FollowedCommand;
+import dev.faultline.harness.process.BackgroundCommand;
 import dev.faultline.harness.scenario.ChaosSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.results.RunDirectory;
@@ -26,7 +26,7 @@ final class ChaosSource implements AutoCloseable {
   private final Optional<String> command;
   private final Path output;
   private final RunLedger ledger;
-  private @Nullable FollowedCommand running;
+  private @Nullable BackgroundCommand running;
 
   ChaosSource(Scenario scenario, RunDirectory directory, RunLedger ledger) {
     this.command = scenario.chaos().command();
@@ -55,16 +55,16 @@ final class ChaosSource implements AutoCloseable {
   }
 
   static void check(Scenario scenario, Path file) {
-    List<String> complaints = read(file, ChaosSettings.names(scenario.cluster())).complaints();
-    if (!complaints.isEmpty()) {
-      throw new UserError(ChaosSettings.CHAOS_FILE.word(), complaints.getFirst());
+    List<String> errors = read(file, ChaosSettings.nodeAliases(scenario.cluster())).errors();
+    if (!errors.isEmpty()) {
+      throw new UserError(ChaosSettings.CHAOS_FILE.word(), errors.getFirst());
     }
   }
 
   /** Starts the command, if there is one, and captures its output. */
   void begin() throws IOException {
     if (command.isPresent()) {
-      running = FollowedCommand.start(command.get(), output, ledger);
+      running = BackgroundCommand.start(command.get(), output, ledger);
     }
   }
 
@@ -95,23 +95,23 @@ final class ChaosSource implements AutoCloseable {
    */
   static List<String> add(RunDirectory directory, Scenario scenario, List<Path> files)
       throws IOException {
-    Map<String, String> names = ChaosSettings.names(scenario.cluster());
-    List<ChaosLog.Told> faults = new ArrayList<>();
-    List<String> complaints = new ArrayList<>();
+    Map<String, String> names = ChaosSettings.nodeAliases(scenario.cluster());
+    List<ChaosLog.ExternalFault> faults = new ArrayList<>();
+    List<String> errors = new ArrayList<>();
     for (Path file : files) {
       ChaosLog log = read(file, names);
       faults.addAll(log.faults());
-      complaints.addAll(log.complaints());
+      errors.addAll(log.errors());
     }
     ChaosHistory.add(directory.historyNdjson(), faults);
-    return complaints;
+    return errors;
   }
 
   private static ChaosLog read(Path file, Map<String, String> names) {
     try {
       return ChaosLog.read(file, names);
     } catch (NoSuchFileException unused) {
-      return new ChaosLog(List.of(), List.of(TextFile.missing(file)));
+      return new ChaosLog(List.of(), List.of(TextFile.notFoundMessage(file)));
     } catch (IOException e) {
       return new ChaosLog(List.of(), List.of(file + " cannot be read: " + e.getMessage()));
     }

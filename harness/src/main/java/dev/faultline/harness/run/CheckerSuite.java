@@ -20,15 +20,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The checkers applied to a run: the workload's checker ({@code promise}) and the general ones,
- * with a time limit for checking.
+ * The checkers applied to a run: the workload's checker ({@code workloadChecker}) and the general
+ * ones, with a time limit for checking.
  */
-public record CheckerSuite(Checker promise, List<Checker> others, Duration checkTime) {
+public record CheckerSuite(
+    Checker workloadChecker, List<Checker> generalCheckers, Duration checkTime) {
 
   /** Returns the checkers for a run of {@code scenario}, whose workload has {@code checker}. */
   static CheckerSuite of(Checker checker, Scenario scenario) {
     return new CheckerSuite(
-        checker, Checkers.ofEveryRun(scenario.faults().requestedKinds()), scenario.checkTime());
+        checker,
+        Checkers.generalCheckers(scenario.faults().requestedKinds()),
+        scenario.checkTime());
   }
 
   /**
@@ -37,17 +40,18 @@ public record CheckerSuite(Checker promise, List<Checker> others, Duration check
    */
   public List<CheckResult> check(Recording recording) {
     Budget budget = new Budget(checkTime, Budget.standard().memoryBytes());
-    CheckResult main = classified(promise.checkWithEvidence(recording, budget), recording);
-    boolean isRefuted = main.verdict() instanceof Verdict.Invalid;
+    CheckResult main =
+        withSymptoms(workloadChecker.checkWithEvidence(recording, budget), recording);
+    boolean isInvalid = main.verdict() instanceof Verdict.Invalid;
     return Stream.concat(
             Stream.of(main),
-            others.stream()
+            generalCheckers.stream()
                 .map(checker -> checker.checkWithEvidence(recording, budget))
                 .filter(result -> !ReplicaChecker.isEmpty(result))
-                .filter(result -> !(isRefuted && ReplicaChecker.isOnlyOutOfOrder(result)))
+                .filter(result -> !(isInvalid && ReplicaChecker.isOnlyOutOfOrder(result)))
                 .map(result ->
                     result.checker().equals(ReplicaChecker.NAME)
-                        ? classified(result, recording)
+                        ? withSymptoms(result, recording)
                         : result))
         .filter(result -> !AssertionsChecker.isEmpty(result))
         .toList();
@@ -56,12 +60,12 @@ public record CheckerSuite(Checker promise, List<Checker> others, Duration check
   /**
    * Adds the symptoms that the workload's checker recognizes to the violations in {@code result}.
    */
-  private CheckResult classified(CheckResult result, Recording recording) {
+  private CheckResult withSymptoms(CheckResult result, Recording recording) {
     String summary = result.summary();
     List<Finding> findings = new ArrayList<>();
     for (Finding finding : result.findings()) {
       boolean isViolation = finding.severity() == Finding.Severity.VIOLATION;
-      findings.add(isViolation ? promise.classify(finding, recording.history()) : finding);
+      findings.add(isViolation ? workloadChecker.classify(finding, recording.history()) : finding);
       if (findings.size() == 1) {
         summary = summary.replace(finding.claim(), findings.getFirst().claim());
       }
@@ -97,16 +101,18 @@ public record CheckerSuite(Checker promise, List<Checker> others, Duration check
    * not record.
    *
    * @param clientDefects descriptions of violations of the client contract
-   * @param loss the infrastructure failure that aborted the run, if any
+   * @param infrastructureFailure the infrastructure failure that aborted the run, if any
    */
   static Verdict verdict(
       List<CheckResult> results,
       History history,
       List<String> clientDefects,
-      Optional<String> loss) {
+      Optional<String> infrastructureFailure) {
     Verdict verdict = verdict(results, history);
-    if (loss.isPresent()) {
-      return verdict instanceof Verdict.Invalid ? verdict : Verdict.unknown(loss.get());
+    if (infrastructureFailure.isPresent()) {
+      return verdict instanceof Verdict.Invalid
+          ? verdict
+          : Verdict.unknown(infrastructureFailure.get());
     }
     return clientDefects.isEmpty()
         ? verdict

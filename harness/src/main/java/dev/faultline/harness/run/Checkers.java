@@ -35,7 +35,7 @@ public final class Checkers {
 
   public static final String TRANSACTIONS = TransactionChecker.NAME;
 
-  static List<Checker> ofEveryRun(List<String> requestedFaults) {
+  static List<Checker> generalCheckers(List<String> requestedFaults) {
     return List.of(
         new AssertionsChecker(),
         new StatsChecker(requestedFaults),
@@ -89,7 +89,7 @@ public final class Checkers {
       case ElectionChecker.NAME -> new ElectionChecker();
       case RulesChecker.NAME -> new RulesChecker();
       default ->
-          ofEveryRun(List.of()).stream()
+          generalCheckers(List.of()).stream()
               .filter(checker -> checker.name().equals(name))
               .findFirst()
               .orElseThrow(() -> unknown("checker", name, List.copyOf(descriptions().keySet())));
@@ -117,8 +117,9 @@ public final class Checkers {
         .toList();
   }
 
-  private static UserError unknown(String what, String name, List<String> known) {
+  private static UserError unknown(String kind, String name, List<String> known) {
     return new UserError(
-        "--" + what, "no " + what + " is called '" + name + "'" + NearestName.choice(name, known));
+        "--" + kind,
+        "no " + kind + " is called '" + name + "'" + NearestName.hintWithChoices(name, known));
   }
 }

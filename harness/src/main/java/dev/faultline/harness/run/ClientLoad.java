@@ -37,54 +37,53 @@ import java.util.function.Consumer;
  */
 final class ClientLoad {
 
-  private static final int PATIENT_SHARE = 4;
+  private static final int LONG_TIMEOUT_ONE_IN = 4;
 
   /** The length of the idle period before the final reads, in election timeouts. */
-  private static final int SILENT_TIMEOUTS = 10;
+  private static final int IDLE_ELECTION_TIMEOUTS = 10;
 
   private static final long NOT_BEGUN = Long.MIN_VALUE;
 
   /**
    * The margin by which the interpreter's deadline for an operation exceeds the client's timeout.
    */
-  private static final Duration BEYOND_THE_CLIENT = Duration.ofSeconds(1);
+  private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(1);
 
-  private static final Duration SYSTEM_TRIES = Duration.ofSeconds(5);
-  private static final Duration OPEN_CLIENT_WITHIN = Duration.ofSeconds(2);
-  private static final Duration CLOSE_CLIENTS_WITHIN = Duration.ofSeconds(5);
+  private static final Duration SERVER_REQUEST_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   /** The time limit for the final reads if the cluster did not recover. */
-  private static final Duration LOOK_AT_RUINS = Duration.ofSeconds(10);
+  private static final Duration UNRECOVERED_READ_LIMIT = Duration.ofSeconds(10);
 
   private final RunRequest request;
   private final List<String> nodes;
   private final Interpreter interpreter;
   private final Set<String> keys = new LinkedHashSet<>();
   private final List<String> clientDefects = new ArrayList<>();
-  private CompletionStage<?> underway = CompletableFuture.completedFuture(null);
+  private CompletionStage<?> mainPhase = CompletableFuture.completedFuture(null);
 
   ClientLoad(
       RunRequest request,
       List<String> nodes,
       Scheduler scheduler,
       ClientFactory clients,
-      ClientFactory patient,
+      ClientFactory longTimeoutClients,
       Recorder recorder,
       Consumer<FinishedOperation> observer) {
     this.request = request;
     this.nodes = nodes;
     Scenario scenario = request.scenario();
-    ClientSource hasty = new ClientSource(clients, operationDeadline(scenario));
-    ClientSource waiting = new ClientSource(patient, patience(scenario).plus(BEYOND_THE_CLIENT));
+    ClientSource shortTimeoutSource = new ClientSource(clients, operationDeadline(scenario));
+    ClientSource longTimeoutSource =
+        new ClientSource(longTimeoutClients, longTimeout(scenario).plus(DEADLINE_MARGIN));
     this.interpreter =
         new Interpreter(
             new InterpreterSettings(
-                nodes,
-                scenario.load().concurrency(),
-                OPEN_CLIENT_WITHIN,
-                scenario.load().routing()),
+                nodes, scenario.load().concurrency(), OPEN_TIMEOUT, scenario.load().routing()),
             scheduler,
-            thread -> isPatient(thread, nodes.size()) ? waiting : hasty,
+            thread ->
+                usesLongTimeout(thread, nodes.size()) ? longTimeoutSource : shortTimeoutSource,
             recorder,
             scenario.seed().fork("clients").random());
     interpreter.observe(finished -> {
@@ -101,27 +100,29 @@ final class ClientLoad {
    * completed.
    */
   static Duration operationDeadline(Scenario scenario) {
-    return scenario.load().timeout().plus(BEYOND_THE_CLIENT);
+    return scenario.load().timeout().plus(DEADLINE_MARGIN);
   }
 
   /**
    * Returns the timeout of patient clients. It exceeds the request timeout of etcd and of systems
    * modeled on it, which is five seconds plus two election timeouts.
    */
-  static Duration patience(Scenario scenario) {
-    Duration system =
-        SYSTEM_TRIES
+  static Duration longTimeout(Scenario scenario) {
+    Duration aboveServerTimeout =
+        SERVER_REQUEST_TIMEOUT
             .plus(scenario.cluster().options().electionTimeout().multipliedBy(2))
             .plusSeconds(1);
-    return system.compareTo(scenario.load().timeout()) > 0 ? system : scenario.load().timeout();
+    return aboveServerTimeout.compareTo(scenario.load().timeout()) > 0
+        ? aboveServerTimeout
+        : scenario.load().timeout();
   }
 
   /**
    * Returns whether a client thread uses the long timeout. Among four threads of one node exactly
    * one does, staggered so that they do not all use the same key.
    */
-  static boolean isPatient(int thread, int nodes) {
-    return (thread / nodes + thread % nodes) % PATIENT_SHARE == PATIENT_SHARE - 1;
+  static boolean usesLongTimeout(int thread, int nodes) {
+    return (thread / nodes + thread % nodes) % LONG_TIMEOUT_ONE_IN == LONG_TIMEOUT_ONE_IN - 1;
   }
 
   /**
@@ -131,11 +132,12 @@ final class ClientLoad {
   CompletionStage<?> begin() {
     LoadSettings load = request.scenario().load();
     Generator operations = permitted(request.workload().mainPhase(nodes, load.concurrency()));
-    if (!load.skipped().isEmpty()) {
-      operations = new WithoutOperations(operations, each -> load.skipped().contains(each.f()));
+    if (!load.skippedOperations().isEmpty()) {
+      operations =
+          new WithoutOperations(operations, each -> load.skippedOperations().contains(each.f()));
     }
-    underway = interpreter.run(operations.stagger(load.rate())).thenAccept(this::note);
-    return underway;
+    mainPhase = interpreter.run(operations.stagger(load.rate())).thenAccept(this::recordResult);
+    return mainPhase;
   }
 
   /** On an existing cluster, operations such as compaction would affect other applications. */
@@ -147,31 +149,31 @@ final class ClientLoad {
 
   CompletionStage<?> end() {
     interpreter.stop();
-    return underway;
+    return mainPhase;
   }
 
   /**
    * Performs the final reads: reads every key through every node, using new connections.
    *
-   * @param gone nodes to skip because they no longer exist
+   * @param skippedNodes nodes to skip because they no longer exist
    * @param recovered whether all other nodes are expected to respond
    */
-  CompletionStage<?> look(Set<String> gone, boolean recovered) {
+  CompletionStage<?> runFinalReads(Set<String> skippedNodes, boolean recovered) {
     interpreter.renewClients();
     Generator reads =
         permitted(request.workload().finalPhase(nodes, keys))
-            .onThreads(thread -> !gone.contains(nodes.get(thread % nodes.size())));
-    Generator bounded = recovered ? reads : reads.timeLimit(LOOK_AT_RUINS);
+            .onThreads(thread -> !skippedNodes.contains(nodes.get(thread % nodes.size())));
+    Generator bounded = recovered ? reads : reads.timeLimit(UNRECOVERED_READ_LIMIT);
     return interpreter
-        .run(new AfterSilence(bounded, silence(request.scenario()).toNanos(), NOT_BEGUN))
-        .thenAccept(this::note);
+        .run(new DelayedGenerator(bounded, idlePeriod(request.scenario()).toNanos(), NOT_BEGUN))
+        .thenAccept(this::recordResult);
   }
 
-  private static Duration silence(Scenario scenario) {
-    SimulatorFaultOptions world = scenario.world();
-    return world.added().contains(SimulatorFault.IDLE_CLIENTS)
-            && !world.spared().contains(SimulatorFault.IDLE_CLIENTS)
-        ? scenario.cluster().options().electionTimeout().multipliedBy(SILENT_TIMEOUTS)
+  private static Duration idlePeriod(Scenario scenario) {
+    SimulatorFaultOptions simulatorFaults = scenario.simulatorFaults();
+    return simulatorFaults.enabled().contains(SimulatorFault.IDLE_CLIENTS)
+            && !simulatorFaults.disabled().contains(SimulatorFault.IDLE_CLIENTS)
+        ? scenario.cluster().options().electionTimeout().multipliedBy(IDLE_ELECTION_TIMEOUTS)
         : Duration.ZERO;
   }
 
@@ -179,19 +181,19 @@ final class ClientLoad {
    * Delays a generator by an idle period. Without it, client requests could mask a bug in which a
    * node fails to make progress on its own.
    */
-  private record AfterSilence(Generator inner, long silentNanos, long endNanos)
+  private record DelayedGenerator(Generator inner, long delayNanos, long endNanos)
       implements Generator {
 
     @Override
     public Step next(Context context) {
-      long end = endNanos == NOT_BEGUN ? context.nowNanos() + silentNanos : endNanos;
+      long end = endNanos == NOT_BEGUN ? context.nowNanos() + delayNanos : endNanos;
       return context.nowNanos() < end
-          ? new Step.Pending(new AfterSilence(inner, silentNanos, end), end)
+          ? new Step.Pending(new DelayedGenerator(inner, delayNanos, end), end)
           : inner.next(context);
     }
   }
 
-  private void note(Interpreter.Result result) {
+  private void recordResult(Interpreter.Result result) {
     keys.addAll(result.keys());
     if (result.clientDefect() != null) {
       clientDefects.add(result.clientDefect());
@@ -203,6 +205,6 @@ final class ClientLoad {
   }
 
   CompletionStage<?> close() {
-    return interpreter.close(CLOSE_CLIENTS_WITHIN);
+    return interpreter.close(CLOSE_TIMEOUT);
   }
 }

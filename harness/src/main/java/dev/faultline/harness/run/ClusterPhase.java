@@ -1,6 +1,6 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.checkers.Counted;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
@@ -11,12 +11,12 @@ import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.system.DrivenSystem;
+import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.etcd.EtcdDriver;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary.HarnessHealth;
-import dev.faultline.results.WallReading;
+import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.compare.MetricsCollector;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.jetcd.JetcdClientFactory;
@@ -55,13 +55,13 @@ record ClusterPhase(
   /** The exit codes of POSIX shells and env(1) for a program that is not executable or missing. */
   private static final List<Integer> CANNOT_EXECUTE = List.of(126, 127);
 
-  private static final Duration VERSION_WITHIN = Duration.ofSeconds(3);
+  private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(3);
 
-  private static final Duration MARGIN = Duration.ofMinutes(5);
-  private static final Duration METRICS_EVERY = Duration.ofSeconds(1);
+  private static final Duration RUN_TIMEOUT_MARGIN = Duration.ofMinutes(5);
+  private static final Duration METRICS_INTERVAL = Duration.ofSeconds(1);
 
   /** Shorter than the polling interval, so that requests to one node never overlap. */
-  private static final Duration METRICS_WITHIN = Duration.ofMillis(900);
+  private static final Duration METRICS_TIMEOUT = Duration.ofMillis(900);
 
   /**
    * The information that is available after the cluster has stopped.
@@ -89,7 +89,7 @@ record ClusterPhase(
    * fails with an {@link EnvironmentException} if the cluster does not start. May be called from
    * any thread.
    */
-  CompletionStage<Result> carryOut() {
+  CompletionStage<Result> execute() {
     Events events = new Events();
     return CompletableFuture.completedFuture(null)
         .thenComposeAsync(unused -> start(events), environment.scheduler()::post)
@@ -102,7 +102,7 @@ record ClusterPhase(
     listener.phase(
         "starting %s of %s"
             .formatted(
-                Counted.of(request.scenario().cluster().nodes(), "node"), request.system().name()));
+                Plurals.of(request.scenario().cluster().nodes(), "node"), request.system().name()));
     return new ClusterStart(
             environment,
             events,
@@ -126,11 +126,13 @@ record ClusterPhase(
             () -> clientsOf(cluster, scenario.load().timeout()),
             clients ->
                 blocking.using(
-                    () -> clientsOf(cluster, ClientLoad.patience(scenario)),
-                    patient ->
+                    () -> clientsOf(cluster, ClientLoad.longTimeout(scenario)),
+                    longTimeoutClients ->
                         blocking.using(
                             this::openHistory,
-                            recorder -> live(cluster, version, clients, patient, recorder),
+                            recorder ->
+                                runLifecycle(
+                                    cluster, version, clients, longTimeoutClients, recorder),
                             this::close),
                     ClientFactory::close),
             ClientFactory::close));
@@ -138,7 +140,7 @@ record ClusterPhase(
 
   private Recorder openHistory() throws Exception {
     Recorder opened = history.call();
-    environment.begins();
+    environment.beforeClientsStart();
     return opened;
   }
 
@@ -146,7 +148,7 @@ record ClusterPhase(
     try {
       opened.close();
     } catch (IOException e) {
-      interruptions.loseHistory(e);
+      interruptions.abortOnHistoryError(e);
     }
   }
 
@@ -170,52 +172,54 @@ record ClusterPhase(
    * times out.
    */
   private CompletionStage<Optional<String>> versionOf(ManagedCluster cluster) {
-    return TimedCall.within(
-            environment.scheduler(), VERSION_WITHIN, "the version", cluster::version)
+    return TimedCall.withTimeout(
+            environment.scheduler(), VERSION_TIMEOUT, "the version", cluster::version)
         .exceptionally(unused -> Optional.empty());
   }
 
-  private CompletionStage<Result> live(
+  private CompletionStage<Result> runLifecycle(
       ManagedCluster cluster,
       Optional<String> version,
       ClientFactory clients,
-      ClientFactory patient,
+      ClientFactory longTimeoutClients,
       Recorder recorder) {
     request.watch().clientsStarted(environment.scheduler().nowNanos());
     Scheduler clock = new RunClock(environment.scheduler(), environment.scheduler().nowNanos());
     recorder.record(
-        NemesisEvents.clock(new WallReading(environment.wallClock().instant(), clock.nowNanos())));
+        NemesisEvents.clock(
+            new WallClockAnchor(environment.wallClock().instant(), clock.nowNanos())));
     if (request.system() instanceof ComposedSystem composed) {
-      List<String> others = new ArrayList<>(composed.services().keySet());
-      others.removeAll(cluster.nodes());
-      recorder.record(NemesisEvents.supportingServices(clock.nowNanos(), others));
+      List<String> supportingServices = new ArrayList<>(composed.services().keySet());
+      supportingServices.removeAll(cluster.nodes());
+      recorder.record(NemesisEvents.supportingServices(clock.nowNanos(), supportingServices));
     }
     if (!cluster.roles().supporting().isEmpty()) {
       recorder.record(NemesisEvents.roles(clock.nowNanos(), cluster.roles()));
     }
-    RunLifecycle life =
+    RunLifecycle lifecycle =
         new RunLifecycle(
             request,
             clock,
             cluster,
-            request.customFaults(clock, cluster, environment::note),
+            request.customFaults(clock, cluster, environment::recordInLedger),
             clients,
-            patient,
+            longTimeoutClients,
             recorder,
             environment,
             listener,
             environment.commandRunners(cluster));
-    interruptions.living(life);
-    AssertionWatch asserted =
-        new AssertionWatch(
+    interruptions.attach(lifecycle);
+    AssertionPoller assertionPoller =
+        new AssertionPoller(
             environment.assertions(cluster), clock, environment.blocking(), recorder, listener);
-    asserted.begin();
-    CompletableFuture<List<String>> led = TimedCall.within(clock, longest(), "the run", life::lead);
+    assertionPoller.begin();
+    CompletableFuture<List<String>> finished =
+        TimedCall.withTimeout(clock, runTimeout(), "the run", lifecycle::run);
     if (metrics != null && request.system().servesMetrics()) {
-      collect(metrics, cluster, clock, led);
+      pollMetrics(metrics, cluster, clock, finished);
     }
-    return led.thenCombine(
-        led.handle((unused, unused2) -> asserted.end()).thenCompose(ended -> ended),
+    return finished.thenCombine(
+        finished.handle((unused, unused2) -> assertionPoller.end()).thenCompose(ended -> ended),
         (defects, unused) ->
             // How custom clients classify errors is unknown.
             new Result(
@@ -229,7 +233,7 @@ record ClusterPhase(
   /** A simulator replaces or wraps the system's clients, so their class may not show this. */
   private boolean usesEtcdClient(ClientFactory clients) {
     return clients instanceof JetcdClientFactory
-        || (request.system() instanceof DrivenSystem system
+        || (request.system() instanceof DriverBackedSystem system
             && system.driver() instanceof EtcdDriver);
   }
 
@@ -237,14 +241,14 @@ record ClusterPhase(
    * Returns the overall time limit of the run. Every step has its own deadline, so this one only
    * guards against bugs in the harness.
    */
-  private Duration longest() {
+  private Duration runTimeout() {
     Scenario scenario = request.scenario();
     return scenario
         .load()
         .duration()
-        .plus(scenario.recovery().multipliedBy(3))
+        .plus(scenario.recoveryTimeout().multipliedBy(3))
         .plus(scenario.startTimeout())
-        .plus(MARGIN);
+        .plus(RUN_TIMEOUT_MARGIN);
   }
 
   /**
@@ -265,8 +269,8 @@ record ClusterPhase(
     private final Set<String> nondeterminism = new LinkedHashSet<>();
 
     @Override
-    public void mayNotReproduce(String why) {
-      nondeterminism.add(why);
+    public void mayNotReproduce(String reason) {
+      nondeterminism.add(reason);
     }
 
     @Override
@@ -280,43 +284,44 @@ record ClusterPhase(
       if ((request.system().isEnvironmentFailure(exit.exitCode()) && !mayBeDamaged)
           || (log.reportsFullDisk() && !request.plan().mayFillDisks())
           || log.reportsPortInUse()) {
-        interruptions.lose("the machine failed node " + exit.node() + ": " + log.lastLine());
+        interruptions.abort("the machine failed node " + exit.node() + ": " + log.lastLine());
       } else if (CANNOT_EXECUTE.contains(exit.exitCode())) {
-        interruptions.lose(
+        interruptions.abort(
             "node %s could not execute a program (exit code %s): %s"
                 .formatted(exit.node(), exit.exitCode(), log.lastLine()));
       } else {
-        interruptions.deliver(life -> life.nodeExited(exit));
+        interruptions.deliver(lifecycle -> lifecycle.nodeExited(exit));
       }
     }
 
     @Override
     public void powerFailed(List<String> nodes) {
-      interruptions.deliver(life -> life.powerFailed(nodes));
+      interruptions.deliver(lifecycle -> lifecycle.powerFailed(nodes));
     }
 
     @Override
-    public void progress(String what) {
-      listener.phase(what);
+    public void progress(String message) {
+      listener.phase(message);
     }
 
     @Override
-    public void lost(String why) {
-      interruptions.lose(why);
+    public void lost(String reason) {
+      interruptions.abort(reason);
     }
   }
 
-  /** Polls the metrics of every node once per second until {@code led} completes. */
-  private static void collect(
-      MetricsCollector into, ManagedCluster cluster, Scheduler clock, Future<?> led) {
-    if (!led.isDone()) {
+  /** Polls the metrics of every node once per second until {@code finished} completes. */
+  private static void pollMetrics(
+      MetricsCollector collector, ManagedCluster cluster, Scheduler clock, Future<?> finished) {
+    if (!finished.isDone()) {
       for (String node : cluster.nodes()) {
         var unused =
             cluster
-                .metrics(node, METRICS_WITHIN)
-                .thenAccept(text -> into.answered(clock.nowNanos(), node, text));
+                .metrics(node, METRICS_TIMEOUT)
+                .thenAccept(text -> collector.recordScrape(clock.nowNanos(), node, text));
       }
-      clock.after(METRICS_EVERY.toNanos(), () -> collect(into, cluster, clock, led));
+      clock.after(
+          METRICS_INTERVAL.toNanos(), () -> pollMetrics(collector, cluster, clock, finished));
     }
   }
 

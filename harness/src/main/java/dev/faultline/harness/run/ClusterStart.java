@@ -27,17 +27,17 @@ import java.util.concurrent.TimeoutException;
  * case the whole cluster is discarded and started again with other ports.
  *
  * @param stages the order in which roles start and are set up; empty to start all nodes at once
- * @param readyWithin the timeout for the election of a leader, and again for the health checks
+ * @param readyTimeout the timeout for the election of a leader, and again for the health checks
  * @param interrupted completes exceptionally when the user interrupts the run
  */
 record ClusterStart(
     RunEnvironment environment,
     ClusterEvents events,
     List<StartStage> stages,
-    Duration readyWithin,
+    Duration readyTimeout,
     CompletableFuture<?> interrupted) {
 
-  private static final int TRIES = 4;
+  private static final int MAX_ATTEMPTS = 4;
 
   private static final int LOG_LINES_SHOWN = 12;
 
@@ -51,23 +51,23 @@ record ClusterStart(
   }
 
   private CompletionStage<ManagedCluster> attempt(int number) {
-    StartEvents starting = new StartEvents(events);
+    StartEvents startEvents = new StartEvents(events);
     return environment
         .blocking()
-        .call(() -> environment.createCluster(starting))
+        .call(() -> environment.createCluster(startEvents))
         .thenCompose(cluster ->
-            obstacle(cluster, starting)
-                .thenCompose(obstacle -> {
-                  if (obstacle.isEmpty()) {
-                    starting.handOver();
+            tryStart(cluster, startEvents)
+                .thenCompose(failure -> {
+                  if (failure.isEmpty()) {
+                    startEvents.startForwarding();
                     return CompletableFuture.completedFuture(cluster);
                   }
-                  return again(cluster, obstacle.get(), number);
+                  return closeAndRetry(cluster, failure.get(), number);
                 }));
   }
 
-  private CompletionStage<ManagedCluster> again(
-      ManagedCluster cluster, Obstacle obstacle, int number) {
+  private CompletionStage<ManagedCluster> closeAndRetry(
+      ManagedCluster cluster, StartFailure failure, int number) {
     return environment
         .blocking()
         .call(() -> {
@@ -79,51 +79,52 @@ record ClusterStart(
           return cluster;
         })
         .thenCompose(unused ->
-            obstacle.portTaken && number < TRIES
+            failure.portTaken && number < MAX_ATTEMPTS
                 ? attempt(number + 1)
                 : CompletableFuture.failedFuture(
-                    new EnvironmentException(obstacle.what, obstacle.remedy)));
+                    new EnvironmentException(failure.message, failure.remedy)));
   }
 
   /** The reason why a cluster failed to start, and whether retrying with other ports may help. */
-  private record Obstacle(String what, String remedy, boolean portTaken) {}
+  private record StartFailure(String message, String remedy, boolean portTaken) {}
 
   /**
    * Returns the overall timeout for a start that hangs. It covers the wait for a leader and the
    * wait for the health checks.
    */
-  private Duration overWithin() {
-    return readyWithin.multipliedBy(2).plusSeconds(10);
+  private Duration overallTimeout() {
+    return readyTimeout.multipliedBy(2).plusSeconds(10);
   }
 
   /**
    * Starts the nodes. Completes with the reason why they did not become ready, or empty if the run
    * can begin.
    */
-  private CompletionStage<Optional<Obstacle>> obstacle(
-      ManagedCluster cluster, StartEvents starting) {
+  private CompletionStage<Optional<StartFailure>> tryStart(
+      ManagedCluster cluster, StartEvents startEvents) {
     Scheduler scheduler = environment.scheduler();
     ClusterWatch watch = new ClusterWatch(scheduler, cluster);
-    StagedStart staged = new StagedStart(scheduler, cluster, watch, readyWithin);
+    StagedStart staged = new StagedStart(scheduler, cluster, watch, readyTimeout);
     CompletionStage<?> started =
         stages.isEmpty()
-            ? TimedCall.within(scheduler, overWithin(), "starting the nodes", cluster::startAll)
+            ? TimedCall.withTimeout(
+                scheduler, overallTimeout(), "starting the nodes", cluster::startAll)
             : staged.run(stages);
-    CompletionStage<?> ready = started.thenCompose(unused -> ready(cluster, watch));
+    CompletionStage<?> ready = started.thenCompose(unused -> awaitReady(cluster, watch));
     CompletableFuture<?> first =
-        CompletableFuture.anyOf(ready.toCompletableFuture(), starting.end, interrupted);
-    return TimedCall.within(
-            scheduler, overWithin().plus(staged.longest(stages)), "the start", () -> first)
+        CompletableFuture.anyOf(ready.toCompletableFuture(), startEvents.firstExit, interrupted);
+    return TimedCall.withTimeout(
+            scheduler, overallTimeout().plus(staged.maxDuration(stages)), "the start", () -> first)
         .handle((unused, failure) -> {
           watch.abandon("the start is over");
-          return switch (starting.end.state()) {
+          return switch (startEvents.firstExit.state()) {
             case SUCCESS ->
-                Optional.of(starting.end.resultNow())
-                    .filter(exit -> !environment.provesSomething(exit))
+                Optional.of(startEvents.firstExit.resultNow())
+                    .filter(exit -> !environment.isEvidenceOfBug(exit))
                     .map(this::exited);
-            case FAILED -> Optional.of(notReady(cluster, starting.end.exceptionNow()));
+            case FAILED -> Optional.of(notReady(cluster, startEvents.firstExit.exceptionNow()));
             case RUNNING, CANCELLED ->
-                Optional.ofNullable(failure).map(known -> notReady(cluster, known));
+                Optional.ofNullable(failure).map(error -> notReady(cluster, error));
           };
         });
   }
@@ -132,55 +133,58 @@ record ClusterStart(
    * Completes when {@code cluster} is ready, or exceptionally with the condition that was still
    * unmet at the timeout.
    */
-  CompletionStage<?> ready(ManagedCluster cluster, ClusterWatch watch) {
+  CompletionStage<?> awaitReady(ManagedCluster cluster, ClusterWatch watch) {
     CompletionStage<?> leaderSeen =
         cluster.capabilities().contains(Capability.LEADER)
             ? watch.until(
-                watch::look, readyWithin, view -> view.missing(1, cluster.roles().clientNodes()))
+                watch::pollStatus,
+                readyTimeout,
+                view -> view.unmetCondition(1, cluster.roles().clientNodes()))
             : CompletableFuture.completedFuture(null);
     return leaderSeen
         .thenCompose(unused ->
             watch.until(
-                () -> watch.unhealthy(cluster.nodes(), failure -> true),
-                readyWithin,
+                () -> watch.describeUnhealthy(cluster.nodes(), failure -> true),
+                readyTimeout,
                 unmet -> unmet))
-        .thenCompose(unused -> watch.untilReady(cluster.roles().supporting(), readyWithin));
+        .thenCompose(unused -> watch.untilReady(cluster.roles().supporting(), readyTimeout));
   }
 
-  private Obstacle notReady(ManagedCluster cluster, Throwable failure) {
+  private StartFailure notReady(ManagedCluster cluster, Throwable failure) {
     Throwable cause = Throwables.getRootCause(failure);
     if (cause instanceof StagedStart.StageException stage) {
-      return new Obstacle(
+      return new StartFailure(
           String.valueOf(stage.getMessage()),
-          logged(stage.nodes)
-              + environment.hint()
+          firstLoggedError(stage.nodes)
+              + environment.startupAdvice()
               + (stage.isTimeout ? " If the role needs more time, raise --start-timeout." : ""),
           false);
     }
     return cause instanceof TimeoutException
-        ? new Obstacle(
+        ? new StartFailure(
             "the cluster was not ready after %s s: %s"
-                .formatted(readyWithin.toSeconds(), cause.getMessage()),
-            logged(cluster.nodes())
-                + environment.hint()
+                .formatted(readyTimeout.toSeconds(), cause.getMessage()),
+            firstLoggedError(cluster.nodes())
+                + environment.startupAdvice()
                 + " If the cluster needs more time to start, raise --start-timeout.",
             false)
-        : new Obstacle(
+        : new StartFailure(
             "the cluster could not be started: " + cause.getMessage(),
-            logged(cluster.nodes()) + environment.hint(),
+            firstLoggedError(cluster.nodes()) + environment.startupAdvice(),
             false);
   }
 
   /** Returns the error from the first node whose log contains one, or an empty string. */
-  private String logged(List<String> nodes) {
+  private String firstLoggedError(List<String> nodes) {
     return nodes.stream()
         .flatMap(node ->
-            environment.log(node).cause().stream().map(why -> node + " logged: " + why + "\n"))
+            environment.log(node).cause().stream()
+                .map(reason -> node + " logged: " + reason + "\n"))
         .findFirst()
         .orElse("");
   }
 
-  private Obstacle exited(NodeExit exit) {
+  private StartFailure exited(NodeExit exit) {
     LogTail log = environment.log(exit.node());
     List<String> shown = log.last(LOG_LINES_SHOWN);
     String definition =
@@ -189,13 +193,16 @@ record ClusterStart(
             .map(stage -> stage.where() + ": ")
             .findFirst()
             .orElse("");
-    return new Obstacle(
+    return new StartFailure(
         "%snode %s exited during startup with code %d%s"
             .formatted(
                 definition, exit.node(), exit.exitCode(), log.cause().map(": "::concat).orElse("")),
         shown.isEmpty()
-            ? "Its log in " + log.place() + " is empty."
-            : "Last lines of its log in " + log.place() + ":\n    " + String.join("\n    ", shown),
+            ? "Its log in " + log.location() + " is empty."
+            : "Last lines of its log in "
+                + log.location()
+                + ":\n    "
+                + String.join("\n    ", shown),
         log.reportsPortInUse());
   }
 
@@ -205,55 +212,55 @@ record ClusterStart(
    */
   private static final class StartEvents implements ClusterEvents {
 
-    private final ClusterEvents later;
+    private final ClusterEvents delegate;
 
     /** Completes with the first exit of a node, or exceptionally on an infrastructure failure. */
-    private final CompletableFuture<NodeExit> end = new CompletableFuture<>();
+    private final CompletableFuture<NodeExit> firstExit = new CompletableFuture<>();
 
-    private boolean handedOver;
+    private boolean isForwarding;
 
-    StartEvents(ClusterEvents later) {
-      this.later = later;
+    StartEvents(ClusterEvents delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public synchronized void exited(NodeExit exit) {
-      if (handedOver) {
-        later.exited(exit);
+      if (isForwarding) {
+        delegate.exited(exit);
       } else {
-        end.complete(exit);
+        firstExit.complete(exit);
       }
     }
 
     @Override
     public void powerFailed(List<String> nodes) {
-      later.powerFailed(nodes);
+      delegate.powerFailed(nodes);
     }
 
     @Override
-    public void progress(String what) {
-      later.progress(what);
+    public void progress(String message) {
+      delegate.progress(message);
     }
 
     @Override
-    public void mayNotReproduce(String why) {
-      later.mayNotReproduce(why);
+    public void mayNotReproduce(String reason) {
+      delegate.mayNotReproduce(reason);
     }
 
     @Override
-    public synchronized void lost(String why) {
-      if (handedOver) {
-        later.lost(why);
+    public synchronized void lost(String reason) {
+      if (isForwarding) {
+        delegate.lost(reason);
       } else {
-        end.completeExceptionally(new IOException(why));
+        firstExit.completeExceptionally(new IOException(reason));
       }
     }
 
-    synchronized void handOver() {
-      handedOver = true;
-      switch (end.state()) {
-        case SUCCESS -> later.exited(end.resultNow());
-        case FAILED -> later.lost(String.valueOf(end.exceptionNow().getMessage()));
+    synchronized void startForwarding() {
+      isForwarding = true;
+      switch (firstExit.state()) {
+        case SUCCESS -> delegate.exited(firstExit.resultNow());
+        case FAILED -> delegate.lost(String.valueOf(firstExit.exceptionNow().getMessage()));
         case RUNNING, CANCELLED -> {}
       }
     }

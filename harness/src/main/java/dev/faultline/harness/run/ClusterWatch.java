@@ -46,18 +46,18 @@ final class ClusterWatch {
   /** Systems without terms report 0 or 1 for every leader; see {@link NodeStatus#of}. */
   private static final long MAX_PLACEHOLDER_TERM = 1;
 
-  private static final Duration HEALTH_WITHIN = Duration.ofSeconds(2);
-  private static final Duration POLL_EVERY = Duration.ofMillis(200);
-  private static final Duration ANSWER_WITHIN = Duration.ofMillis(1_500);
+  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration STATUS_TIMEOUT = Duration.ofMillis(1_500);
 
   private final Scheduler scheduler;
   private final ManagedCluster cluster;
   private final List<String> clientNodes;
-  private final Map<String, NodeStatus> leading = new HashMap<>();
+  private final Map<String, NodeStatus> claimedLeaders = new HashMap<>();
   private Optional<NodeStatus> leader = Optional.empty();
   private boolean watching;
   private boolean lacksTerms;
-  private @Nullable String abandoned;
+  private @Nullable String abandonReason;
 
   ClusterWatch(Scheduler scheduler, ManagedCluster cluster) {
     this.scheduler = scheduler;
@@ -66,21 +66,21 @@ final class ClusterWatch {
   }
 
   /** Queries the status of every client node. Completes when each has responded or timed out. */
-  CompletionStage<ClusterView> look() {
-    return look(clientNodes);
+  CompletionStage<ClusterView> pollStatus() {
+    return pollStatus(clientNodes);
   }
 
-  private CompletionStage<ClusterView> look(List<String> nodes) {
-    return ask(nodes, ANSWER_WITHIN, "status of ", cluster::status)
-        .thenApply(answers ->
+  private CompletionStage<ClusterView> pollStatus(List<String> nodes) {
+    return queryAll(nodes, STATUS_TIMEOUT, "status of ", cluster::status)
+        .thenApply(responses ->
             new ClusterView(
-                answers.values().stream()
-                    .filter(answer -> !answer.isCompletedExceptionally())
+                responses.values().stream()
+                    .filter(response -> !response.isCompletedExceptionally())
                     .map(CompletableFuture::resultNow)
                     .toList(),
-                answers.values().stream()
-                    .filter(answer -> answer.state() == Future.State.FAILED)
-                    .map(answer -> StageFailure.cause(answer.exceptionNow()))
+                responses.values().stream()
+                    .filter(response -> response.state() == Future.State.FAILED)
+                    .map(response -> StageFailure.cause(response.exceptionNow()))
                     .filter(Defects::isProgrammingError)
                     .findFirst()));
   }
@@ -89,56 +89,58 @@ final class ClusterWatch {
    * Sends a query to each of {@code nodes}. Completes with the outcome per node when each has
    * responded or timed out.
    *
-   * @param what describes the query in timeout messages, where it precedes the node's name
+   * @param description describes the query in timeout messages, where it precedes the node's name
    */
-  <A> CompletionStage<Map<String, CompletableFuture<A>>> ask(
+  <A> CompletionStage<Map<String, CompletableFuture<A>>> queryAll(
       List<String> nodes,
-      Duration patience,
-      String what,
-      Function<String, CompletionStage<A>> question) {
-    Map<String, CompletableFuture<A>> answers =
+      Duration timeout,
+      String description,
+      Function<String, CompletionStage<A>> query) {
+    Map<String, CompletableFuture<A>> responses =
         Maps.toMap(
             nodes,
-            node -> TimedCall.within(scheduler, patience, what + node, () -> question.apply(node)));
+            node ->
+                TimedCall.withTimeout(
+                    scheduler, timeout, description + node, () -> query.apply(node)));
     return CompletableFuture.allOf(
-            answers.values().stream()
-                .map(answer -> answer.handle((unused, unused2) -> ""))
+            responses.values().stream()
+                .map(response -> response.handle((unused, unused2) -> ""))
                 .toArray(CompletableFuture[]::new))
-        .thenApply(unused -> answers);
+        .thenApply(unused -> responses);
   }
 
   /**
-   * Polls with {@code look} until {@code unmetCondition} returns an empty string for the result,
-   * and completes with that result. After {@code patience} has elapsed, fails with a {@link
+   * Polls with {@code poll} until {@code unmetCondition} returns an empty string for the result,
+   * and completes with that result. After {@code timeout} has elapsed, fails with a {@link
    * TimeoutException} whose message is the last complaint.
    */
   <V> CompletionStage<V> until(
-      Supplier<CompletionStage<V>> look, Duration patience, Function<V, String> unmetCondition) {
+      Supplier<CompletionStage<V>> poll, Duration timeout, Function<V, String> unmetCondition) {
     CompletableFuture<V> satisfied = new CompletableFuture<>();
-    long deadlineNanos = scheduler.nowNanos() + patience.toNanos();
-    pollUntil(look, deadlineNanos, 1, unmetCondition, satisfied);
+    long deadlineNanos = scheduler.nowNanos() + timeout.toNanos();
+    pollUntil(poll, deadlineNanos, 1, unmetCondition, satisfied);
     return satisfied;
   }
 
   private <V> void pollUntil(
-      Supplier<CompletionStage<V>> look,
+      Supplier<CompletionStage<V>> poll,
       long deadlineNanos,
       int polls,
       Function<V, String> unmetCondition,
       CompletableFuture<V> satisfied) {
-    look.get()
+    poll.get()
         .thenAccept(view -> {
           String unmet = unmetCondition.apply(view);
           if (unmet.isEmpty()) {
             satisfied.complete(view);
-          } else if (abandoned != null) {
-            satisfied.completeExceptionally(new CancellationException(abandoned));
+          } else if (abandonReason != null) {
+            satisfied.completeExceptionally(new CancellationException(abandonReason));
           } else if (scheduler.nowNanos() >= deadlineNanos && polls >= MIN_POLLS) {
             satisfied.completeExceptionally(new TimeoutException(unmet));
           } else {
             scheduler.after(
-                POLL_EVERY.toNanos(),
-                () -> pollUntil(look, deadlineNanos, polls + 1, unmetCondition, satisfied));
+                POLL_INTERVAL.toNanos(),
+                () -> pollUntil(poll, deadlineNanos, polls + 1, unmetCondition, satisfied));
           }
         })
         .exceptionally(defect -> {
@@ -149,19 +151,19 @@ final class ClusterWatch {
 
   /**
    * Runs the health check of {@code nodes} once, and describes the failures for which {@code
-   * counts} is true. Completes with an empty string if there are none.
+   * isRelevant} is true. Completes with an empty string if there are none.
    */
-  CompletionStage<String> unhealthy(List<String> nodes, Predicate<Throwable> counts) {
+  CompletionStage<String> describeUnhealthy(List<String> nodes, Predicate<Throwable> isRelevant) {
 
-    return ask(nodes, HEALTH_WITHIN, "health of ", cluster::checkHealth)
-        .thenApply(answers ->
-            answers.entrySet().stream()
-                .filter(answer -> answer.getValue().isCompletedExceptionally())
-                .filter(answer -> counts.test(answer.getValue().exceptionNow()))
-                .map(answer ->
-                    answer.getKey()
+    return queryAll(nodes, HEALTH_TIMEOUT, "health of ", cluster::checkHealth)
+        .thenApply(responses ->
+            responses.entrySet().stream()
+                .filter(response -> response.getValue().isCompletedExceptionally())
+                .filter(response -> isRelevant.test(response.getValue().exceptionNow()))
+                .map(response ->
+                    response.getKey()
                         + " is not healthy: "
-                        + Throwables.getRootCause(answer.getValue().exceptionNow()).getMessage())
+                        + Throwables.getRootCause(response.getValue().exceptionNow()).getMessage())
                 .collect(Collectors.joining("; ")));
   }
 
@@ -169,41 +171,41 @@ final class ClusterWatch {
    * Completes when all nodes of {@code roles} are healthy, and those of each role that reports its
    * leader follow the same one. Fails like {@link #until}.
    */
-  CompletionStage<?> untilReady(List<Role> roles, Duration patience) {
-    return untilReady(roles, patience, ImmutableSet.of());
+  CompletionStage<?> untilReady(List<Role> roles, Duration timeout) {
+    return untilReady(roles, timeout, ImmutableSet.of());
   }
 
   /** Like {@link #untilReady(List, Duration)}, but does not wait for {@code damaged} nodes. */
-  CompletionStage<?> untilReady(List<Role> roles, Duration patience, Set<String> damaged) {
-    return until(() -> unready(roles, damaged), patience, unmet -> unmet);
+  CompletionStage<?> untilReady(List<Role> roles, Duration timeout, Set<String> damaged) {
+    return until(() -> describeUnready(roles, damaged), timeout, unmet -> unmet);
   }
 
-  private CompletionStage<String> unready(List<Role> roles, Set<String> damaged) {
+  private CompletionStage<String> describeUnready(List<Role> roles, Set<String> damaged) {
     CompletionStage<String> unmet = CompletableFuture.completedFuture("");
     for (Role role : roles) {
       List<String> expected =
           role.nodes().stream().filter(node -> !damaged.contains(node)).toList();
-      CompletionStage<String> ofRole =
-          unhealthy(expected, failure -> true)
+      CompletionStage<String> roleUnmet =
+          describeUnhealthy(expected, failure -> true)
               .thenCompose(unhealthy ->
                   unhealthy.isEmpty() && role.reportsLeader()
-                      ? look(role.nodes())
-                          .thenApply(view -> view.without(damaged).missing(1, expected))
+                      ? pollStatus(role.nodes())
+                          .thenApply(view -> view.without(damaged).unmetCondition(1, expected))
                           .thenApply(missing ->
                               missing.isEmpty() ? "" : "in " + role.name() + ", " + missing)
                       : CompletableFuture.completedFuture(unhealthy));
-      unmet = unmet.thenCombine(ofRole, (first, next) -> first.isEmpty() ? next : first);
+      unmet = unmet.thenCombine(roleUnmet, (first, next) -> first.isEmpty() ? next : first);
     }
     return unmet;
   }
 
   boolean isAbandoned() {
-    return abandoned != null;
+    return abandonReason != null;
   }
 
   /** Cancels every pending {@link #until} after its next poll. */
-  void abandon(String why) {
-    abandoned = why;
+  void abandon(String reason) {
+    abandonReason = reason;
   }
 
   /**
@@ -222,30 +224,33 @@ final class ClusterWatch {
     if (!watching) {
       return;
     }
-    look()
+    pollStatus()
         .whenComplete((view, unused) -> {
-          view.statuses().forEach(status -> follow(status, onEnd));
-          view.leader().ifPresent(found -> compare(found, view, onChange));
-          scheduler.after(POLL_EVERY.toNanos(), () -> watchOnce(onChange, onEnd));
+          view.statuses().forEach(status -> detectStepDown(status, onEnd));
+          view.leader().ifPresent(found -> detectLeaderChange(found, view, onChange));
+          scheduler.after(POLL_INTERVAL.toNanos(), () -> watchOnce(onChange, onEnd));
         });
   }
 
-  private void follow(NodeStatus status, Consumer<NodeStatus> onEnd) {
-    NodeStatus led = leading.get(status.node());
-    if (watching && led != null && !(status.claimsLeadership() && status.term() == led.term())) {
-      leading.remove(status.node());
-      onEnd.accept(led);
+  private void detectStepDown(NodeStatus status, Consumer<NodeStatus> onEnd) {
+    NodeStatus earlierClaim = claimedLeaders.get(status.node());
+    if (watching
+        && earlierClaim != null
+        && !(status.claimsLeadership() && status.term() == earlierClaim.term())) {
+      claimedLeaders.remove(status.node());
+      onEnd.accept(earlierClaim);
     }
   }
 
-  private void compare(NodeStatus found, ClusterView view, Consumer<NodeStatus> onChange) {
-    if (leader.isPresent() && !succeeds(found, leader.get(), view)) {
+  private void detectLeaderChange(
+      NodeStatus found, ClusterView view, Consumer<NodeStatus> onChange) {
+    if (leader.isPresent() && !supersedes(found, leader.get(), view)) {
       return; // The same leader, or a stale one that does not yet know that it was replaced.
     }
     lacksTerms = leader.isPresent() && leader.get().term() == found.term();
     leader = Optional.of(found);
     if (watching) {
-      leading.put(found.node(), found);
+      claimedLeaders.put(found.node(), found);
       onChange.accept(found);
     }
   }
@@ -258,7 +263,7 @@ final class ClusterWatch {
    * one. etcd reports the term of the last entry that it applied, so a new leader shows its
    * predecessor's term until its own first entry is committed.
    */
-  private static boolean succeeds(NodeStatus found, NodeStatus last, ClusterView view) {
+  private static boolean supersedes(NodeStatus found, NodeStatus last, ClusterView view) {
     return found.term() > last.term()
         || (found.term() == last.term()
             && found.term() <= MAX_PLACEHOLDER_TERM
@@ -317,10 +322,10 @@ final class ClusterWatch {
     }
 
     private List<NodeStatus> notFollowing() {
-      String leads = leader().map(NodeStatus::node).orElse("");
+      String leaderName = leader().map(NodeStatus::node).orElse("");
       return statuses.stream()
           .filter(status ->
-              !leads.equals(status.leader()) && !NodeStatus.UNNAMED.equals(status.leader()))
+              !leaderName.equals(status.leader()) && !NodeStatus.UNNAMED.equals(status.leader()))
           .toList();
     }
 
@@ -328,7 +333,7 @@ final class ClusterWatch {
      * Describes what is still missing before all {@code nodes} follow one leader and have applied
      * {@code index}. Returns an empty string if nothing is missing.
      */
-    String missing(long index, List<String> nodes) {
+    String unmetCondition(long index, List<String> nodes) {
       List<String> silent =
           nodes.stream()
               .filter(node -> statuses.stream().noneMatch(status -> status.node().equals(node)))

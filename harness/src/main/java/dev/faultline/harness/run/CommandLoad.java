@@ -5,11 +5,11 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.harness.commands.CommandEnd;
 import dev.faultline.harness.commands.CommandKind;
 import dev.faultline.harness.commands.CommandRunner;
-import dev.faultline.harness.commands.Composer;
 import dev.faultline.harness.commands.TestCommand;
+import dev.faultline.harness.commands.TestCommandResult;
+import dev.faultline.harness.commands.TestCommandScheduler;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
 import java.time.Duration;
@@ -28,17 +28,17 @@ import org.jspecify.annotations.Nullable;
  * Runs test commands instead of clients, and records each execution as an operation in the history.
  * Confined to the scheduler's thread.
  */
-final class CommandLoad implements Composer.Log {
+final class CommandLoad implements TestCommandScheduler.Listener {
 
   /** The increment between successive logical process numbers of one slot. */
-  private static final int SLOTS = 100;
+  private static final int PROCESS_STRIDE = 100;
 
   private final Scheduler scheduler;
   private final Recorder recorder;
   private final Consumer<String> messages;
   private final Consumer<String> abort;
   private final Set<TestCommand> warned = new HashSet<>();
-  private final CompletionStage<Composer> composer;
+  private final CompletionStage<TestCommandScheduler> composer;
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
   /**
@@ -48,13 +48,13 @@ final class CommandLoad implements Composer.Log {
   private final Map<Integer, Integer> processes = new HashMap<>();
 
   /**
-   * Creates the load and starts discovering the commands in {@code places}.
+   * Creates the load and starts discovering the commands in {@code runners}.
    *
    * @param messages receives error messages for the user
    * @param abort stops the run with the given reason, after an error in the test's setup
    */
   CommandLoad(
-      List<CommandRunner> places,
+      List<CommandRunner> runners,
       Scheduler scheduler,
       RandomGenerator random,
       Recorder recorder,
@@ -64,7 +64,7 @@ final class CommandLoad implements Composer.Log {
     this.recorder = recorder;
     this.messages = messages;
     this.abort = abort;
-    this.composer = Composer.of(places, scheduler, random, this);
+    this.composer = TestCommandScheduler.of(runners, scheduler, random, this);
   }
 
   /**
@@ -74,55 +74,55 @@ final class CommandLoad implements Composer.Log {
    * @return a stage that completes after the drivers have run for {@code duration}, or when the run
    *     is stopped
    */
-  CompletionStage<?> work(Duration setupTimeout, Duration duration, Runnable faults) {
-    CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
-    CompletionStage<?> working =
+  CompletionStage<?> runMainPhase(Duration setupTimeout, Duration duration, Runnable startFaults) {
+    CompletableFuture<@Nullable Void> durationElapsed = new CompletableFuture<>();
+    CompletionStage<?> mainPhase =
         composer
-            .thenCompose(
-                all -> all.prepare(setupTimeout.toNanos()).thenAccept(unused -> all.drive()))
+            .thenCompose(loaded ->
+                loaded.prepare(setupTimeout.toNanos()).thenAccept(unused -> loaded.startDrivers()))
             .thenCompose(unused -> {
               if (stopped.isDone()) {
                 return stopped;
               }
-              faults.run();
-              scheduler.after(duration.toNanos(), () -> over.complete(null));
-              return over;
+              startFaults.run();
+              scheduler.after(duration.toNanos(), () -> durationElapsed.complete(null));
+              return durationElapsed;
             });
-    return CompletableFuture.anyOf(working.toCompletableFuture(), stopped);
+    return CompletableFuture.anyOf(mainPhase.toCompletableFuture(), stopped);
   }
 
   /**
    * Stops the driver commands or waits for them to finish. Called after the faults have been
    * healed.
    */
-  CompletionStage<@Nullable Void> end(Duration patience) {
-    return composer.thenCompose(all -> all.end(patience.toNanos()));
+  CompletionStage<@Nullable Void> end(Duration timeout) {
+    return composer.thenCompose(loaded -> loaded.endDrivers(timeout.toNanos()));
   }
 
   /** Runs the final commands, which follow all others. */
-  CompletionStage<@Nullable Void> conclude() {
-    return composer.thenCompose(Composer::conclude);
+  CompletionStage<@Nullable Void> runFinalCommands() {
+    return composer.thenCompose(TestCommandScheduler::runFinalCommands);
   }
 
   void stop() {
     stopped.complete(null);
-    var unused = composer.thenAccept(Composer::cancel);
+    var unused = composer.thenAccept(TestCommandScheduler::cancel);
   }
 
   @Override
-  public void began(int slot, CommandRunner place, TestCommand command) {
-    record(process(slot), EventType.INVOKE, command, place.name(), null);
+  public void started(int slot, CommandRunner runner, TestCommand command) {
+    record(process(slot), EventType.INVOKE, command, runner.name(), null);
   }
 
   @Override
-  public void ended(int slot, TestCommand command, @Nullable CommandEnd end, String why) {
+  public void ended(int slot, TestCommand command, @Nullable TestCommandResult end, String reason) {
     int process = process(slot);
     boolean isFirst = command.kind() == CommandKind.FIRST;
     if (end == null) {
-      record(process, EventType.INFO, command, null, new OperationError("ended", why, false));
-      processes.put(slot, process + SLOTS);
+      record(process, EventType.INFO, command, null, new OperationError("ended", reason, false));
+      processes.put(slot, process + PROCESS_STRIDE);
       if (isFirst) {
-        abortSetup(command + ": " + why);
+        abortSetup(command + ": " + reason);
       }
     } else if (end.exitCode() == 0) {
       record(process, EventType.OK, command, null, null);
@@ -152,11 +152,11 @@ final class CommandLoad implements Composer.Log {
   }
 
   @Override
-  public void missed(TestCommand command, String why) {
-    messages.accept(command + " could not be run: " + why);
-    int process = process(SLOTS - 1);
+  public void skipped(TestCommand command, String reason) {
+    messages.accept(command + " could not be run: " + reason);
+    int process = process(PROCESS_STRIDE - 1);
     record(process, EventType.INVOKE, command, null, null);
-    record(process, EventType.FAIL, command, null, CommandsChecker.missed(why));
+    record(process, EventType.FAIL, command, null, CommandsChecker.missed(reason));
   }
 
   private int process(int slot) {
@@ -167,7 +167,7 @@ final class CommandLoad implements Composer.Log {
       int process,
       EventType type,
       TestCommand command,
-      @Nullable String place,
+      @Nullable String location,
       @Nullable OperationError error) {
     recorder.record(
         new Event(
@@ -177,7 +177,7 @@ final class CommandLoad implements Composer.Log {
             command.file(),
             null,
             Json.NULL,
-            place,
+            location,
             error,
             null));
   }

@@ -21,7 +21,7 @@ final class DeterminismWarning {
     }
     String others =
         reasons.size() == 1 ? "" : " (and " + (reasons.size() - 1) + " more in the nodes' logs)";
-    return report.with(
+    return report.withWarning(
         NAME, "this run may not be reproducible from its seed: " + reasons.getFirst() + others);
   }
 
@@ -37,7 +37,7 @@ final class DeterminismWarning {
     return RunResults.read(stored).checks().stream()
         .filter(check -> check.checker().equals(NAME))
         .findFirst()
-        .map(check -> report.with(NAME, check.summary()))
+        .map(check -> report.withWarning(NAME, check.summary()))
         .orElse(report);
   }
 }

@@ -53,12 +53,12 @@ final class FaultReporter implements FaultLog {
   private final Scheduler scheduler;
   private final Recorder recorder;
   private final Consumer<String> ledger;
-  private final Consumer<String> screen;
+  private final Consumer<String> console;
   private final Listener listener;
   private final Roles roles;
   private final HaltedNodes halted = new HaltedNodes();
   private final Map<String, String> active = new LinkedHashMap<>();
-  private final Map<String, Long> placed = new HashMap<>();
+  private final Map<String, Long> appliedNanosById = new HashMap<>();
   private final Set<String> maintenance = new HashSet<>();
   private Optional<String> failedInjection = Optional.empty();
   private Optional<String> failedRemoval = Optional.empty();
@@ -67,18 +67,18 @@ final class FaultReporter implements FaultLog {
       Scheduler scheduler,
       Recorder recorder,
       Consumer<String> ledger,
-      Consumer<String> screen,
+      Consumer<String> console,
       Listener listener,
       Roles roles) {
     this.roles = roles;
     this.scheduler = scheduler;
     this.recorder = recorder;
     this.ledger = ledger;
-    this.screen = screen;
+    this.console = console;
     this.listener = listener;
   }
 
-  String active() {
+  String describeActive() {
     return String.join(", ", active.values());
   }
 
@@ -127,25 +127,25 @@ final class FaultReporter implements FaultLog {
     halted.started(fault);
     active.put(fault.id(), label(fault));
     record("start", describe(fault));
-    screen.accept(
+    console.accept(
         maintenance.contains(fault.id())
             ? "maintenance started: " + operation(fault)
             : "fault injected: " + label(fault));
   }
 
   @Override
-  public void isMaintenance(String id) {
+  public void markMaintenance(String id) {
     maintenance.add(id);
   }
 
   private static String operation(FaultRecord fault) {
-    return fault.fault().kind().word() + " on " + String.join(",", fault.targets());
+    return fault.fault().kind().label() + " on " + String.join(",", fault.targets());
   }
 
   @Override
-  public void placed(String id) {
-    placed.put(id, scheduler.nowNanos());
-    halted.placed(id, scheduler.nowNanos());
+  public void applied(String id) {
+    appliedNanosById.put(id, scheduler.nowNanos());
+    halted.applied(id, scheduler.nowNanos());
   }
 
   @Override
@@ -156,7 +156,7 @@ final class FaultReporter implements FaultLog {
     record(
         "stop",
         fault.equals(probed) ? value : value.with(FaultWindows.KEPT_ANSWERING, Json.of(true)));
-    screen.accept(
+    console.accept(
         maintenance.remove(fault.id())
             ? "maintenance ended: " + operation(fault) + reason(fault)
             : outcome(fault));
@@ -180,12 +180,12 @@ final class FaultReporter implements FaultLog {
   @Override
   public void corrupted(String node, Damage damage) {
     recorder.record(NemesisEvents.corrupted(scheduler.nowNanos(), node, damage));
-    screen.accept(node + ": " + damage.description());
+    console.accept(node + ": " + damage.description());
   }
 
   @Override
-  public void trouble(String what) {
-    screen.accept("fault " + what);
+  public void reportProblem(String message) {
+    console.accept("fault " + message);
   }
 
   private void record(String f, Json.Obj value) {
@@ -195,18 +195,18 @@ final class FaultReporter implements FaultLog {
   private Json.Obj describe(FaultRecord fault) {
     Map<String, Json> value = new LinkedHashMap<>();
     value.put("id", Json.of(fault.id()));
-    value.put("fault", Json.of(fault.fault().kind().word()));
+    value.put("fault", Json.of(fault.fault().kind().label()));
     value.put("targets", new Json.Array(fault.targets().stream().map(Json::of).toList()));
-    value.put("effect", Json.of(fault.effect().word()));
+    value.put("effect", Json.of(fault.effect().label()));
     FaultAttributes attributes = attributes(fault);
     value.put("detail", Json.of(detail(attributes, fault.targets())));
     value.putAll(attributes.members());
     if (!fault.detail().isEmpty()) {
       value.put("seen", Json.of(fault.detail()));
     }
-    Long placedNanos = placed.get(fault.id());
-    if (placedNanos != null) {
-      value.put(FaultWindows.PLACED, Json.of(placedNanos));
+    Long appliedNanos = appliedNanosById.get(fault.id());
+    if (appliedNanos != null) {
+      value.put(FaultWindows.APPLIED_NANOS, Json.of(appliedNanos));
     }
     return new Json.Obj(value);
   }
@@ -230,7 +230,7 @@ final class FaultReporter implements FaultLog {
     }
     return fault.effect() == Effect.EFFECTIVE
         ? "fault healed: " + label(fault)
-        : "fault ended: " + label(fault) + ", " + fault.effect().word() + reason(fault);
+        : "fault ended: " + label(fault) + ", " + fault.effect().label() + reason(fault);
   }
 
   private static String reason(FaultRecord fault) {
@@ -243,7 +243,7 @@ final class FaultReporter implements FaultLog {
       return List.of();
     }
     FaultScope scope = FaultScope.of(fault.fault().spec(), roles);
-    List<String> others = new ArrayList<>(scope.others());
+    List<String> others = new ArrayList<>(scope.peers());
     if (fault.fault().variant() instanceof PartitionShape) {
       others.addAll(scope.nodes());
       others.removeAll(fault.targets());
@@ -256,13 +256,13 @@ final class FaultReporter implements FaultLog {
     Failpoint failpoint = fault.failpoint();
     boolean awaitsCall = fault.kind().isCallFault() && !hitCall(record);
     return new FaultAttributes(
-        fault.variant().word(),
+        fault.variant().label(),
         peers(record),
         hitCall(record) ? record.detail() : fault.action().description(),
         fault.action().restartsTargets(),
         fault.action().killsTargets() && !awaitsCall,
         fault.kind() instanceof CustomFault,
-        failpoint == null ? "" : failpoint.timing().word(),
+        failpoint == null ? "" : failpoint.timing().label(),
         failpoint == null ? "" : failpoint.site().toString());
   }
 

@@ -42,7 +42,7 @@ final class FillerWrites {
   private final Supplier<Optional<String>> leader;
   private final List<Writer> writers = new ArrayList<>();
   private int inFlight;
-  private int opened;
+  private int openAttempts;
   private long nextValue;
   private boolean isOpening;
   private boolean isStopped;
@@ -96,10 +96,10 @@ final class FillerWrites {
     List<String> targets = nemesis.activeTargets();
     List<String> healthy = nodes.stream().filter(node -> !targets.contains(node)).toList();
     List<String> candidates = healthy.isEmpty() ? nodes : healthy;
-    String next = candidates.get(opened++ % candidates.size());
+    String next = candidates.get(openAttempts++ % candidates.size());
     String node = leader.get().filter(candidates::contains).orElse(next);
     isOpening = true;
-    TimedCall.begin(
+    TimedCall.start(
         scheduler,
         DEADLINE,
         "no connection within ",
@@ -143,7 +143,7 @@ final class FillerWrites {
         pending++;
         inFlight++;
         Operation write = new Operation.Write(key, ++nextValue);
-        TimedCall.begin(
+        TimedCall.start(
             scheduler,
             DEADLINE,
             "no response within ",

@@ -1,6 +1,6 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.checkers.Counted;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.nemesis.FaultRecord;
@@ -29,10 +29,10 @@ final class HaltedNodes {
   private static final class Halt {
     final List<String> targets;
     final boolean isKillOrPause;
-    final Map<String, Integer> answers = new TreeMap<>();
+    final Map<String, Integer> responseCounts = new TreeMap<>();
 
     /** Whether its targets must be silent. Not while it is being injected or removed. */
-    boolean silences;
+    boolean expectsSilence;
 
     Halt(List<String> targets, boolean isKillOrPause) {
       this.targets = targets;
@@ -63,10 +63,10 @@ final class HaltedNodes {
   }
 
   /** Starts counting the operations that are invoked after {@code nowNanos}. */
-  void placed(String id, long nowNanos) {
+  void applied(String id, long nowNanos) {
     Halt halt = active.get(id);
     if (halt != null) {
-      halt.silences = halt.isKillOrPause;
+      halt.expectsSilence = halt.isKillOrPause;
       halt.targets.forEach(node -> changedNanos.put(node, nowNanos));
     }
   }
@@ -75,7 +75,7 @@ final class HaltedNodes {
   void removing(String id) {
     Halt halt = active.get(id);
     if (halt != null) {
-      halt.silences = false;
+      halt.expectsSilence = false;
     }
   }
 
@@ -86,9 +86,9 @@ final class HaltedNodes {
     for (String node : new TreeSet<>(List.of(finished.node(), finished.finalNode()))) {
       List<Halt> halts =
           active.values().stream().filter(halt -> halt.targets.contains(node)).toList();
-      if (halts.stream().allMatch(halt -> halt.silences)
+      if (halts.stream().allMatch(halt -> halt.expectsSilence)
           && finished.invokedNanos() > changedNanos.getOrDefault(node, Long.MAX_VALUE)) {
-        halts.forEach(halt -> halt.answers.merge(node, 1, Integer::sum));
+        halts.forEach(halt -> halt.responseCounts.merge(node, 1, Integer::sum));
       }
     }
   }
@@ -107,16 +107,16 @@ final class HaltedNodes {
       return fault;
     }
     halt.targets.forEach(node -> changedNanos.put(node, nowNanos));
-    if (halt.answers.isEmpty()) {
+    if (halt.responseCounts.isEmpty()) {
       return fault;
     }
     return fault.with(
         Effect.INEFFECTIVE,
         "%s while %s; the server probably runs outside the node's process tree"
             .formatted(
-                halt.answers.entrySet().stream()
+                halt.responseCounts.entrySet().stream()
                     .map(node ->
-                        node.getKey() + " answered " + Counted.of(node.getValue(), "operation"))
+                        node.getKey() + " answered " + Plurals.of(node.getValue(), "operation"))
                     .collect(Collectors.joining(" and ")),
                 fault.fault().kind() == StandardFault.KILL ? "killed" : "paused"));
   }

@@ -1,11 +1,11 @@
 package dev.faultline.harness.run;
 
 import dev.faultline.checkers.commands.CommandsChecker;
-import dev.faultline.harness.commands.CommandEnd;
 import dev.faultline.harness.commands.CommandKind;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
+import dev.faultline.harness.commands.TestCommandResult;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,13 +20,15 @@ import java.util.function.Function;
  * that is expected during faults. Recovery is checked separately.
  *
  * @param check the health check; fails for an unhealthy node
- * @param others the locations that may contain the cluster's own commands
+ * @param otherRunners the locations that may contain the cluster's own commands
  */
 record HealthCommandRunner(
-    List<String> nodes, Function<String, CompletionStage<Void>> check, List<CommandRunner> others)
+    List<String> nodes,
+    Function<String, CompletionStage<Void>> check,
+    List<CommandRunner> otherRunners)
     implements CommandRunner {
 
-  private static final TestCommand LOOK =
+  private static final TestCommand HEALTH_CHECK =
       new TestCommand("", CommandKind.ANYTIME, CommandsChecker.HEALTH_COMMAND);
 
   @Override
@@ -36,11 +38,14 @@ record HealthCommandRunner(
 
   @Override
   public CompletionStage<List<TestCommand>> list() {
-    CompletionStage<List<TestCommand>> own = CompletableFuture.completedFuture(List.of(LOOK));
-    for (CommandRunner other : others) {
-      own = own.thenCombine(other.list(), (look, found) -> found.isEmpty() ? look : List.of());
+    CompletionStage<List<TestCommand>> commands =
+        CompletableFuture.completedFuture(List.of(HEALTH_CHECK));
+    for (CommandRunner other : otherRunners) {
+      commands =
+          commands.thenCombine(
+              other.list(), (defaults, found) -> found.isEmpty() ? defaults : List.of());
     }
-    return own;
+    return commands;
   }
 
   @Override
@@ -50,30 +55,31 @@ record HealthCommandRunner(
       healthy =
           healthy.thenCombine(
               check.apply(node).handle((unused, failure) -> failure == null),
-              (all, isHealthy) -> {
+              (healthyNodes, isHealthy) -> {
                 if (isHealthy) {
-                  all.add(node);
+                  healthyNodes.add(node);
                 }
-                return all;
+                return healthyNodes;
               });
     }
-    CompletableFuture<CommandEnd> end = new CompletableFuture<>();
+    CompletableFuture<TestCommandResult> end = new CompletableFuture<>();
     var unused =
-        healthy.thenAccept(all -> {
-          if (all.isEmpty()) {
+        healthy.thenAccept(healthyNodes -> {
+          if (healthyNodes.isEmpty()) {
             end.completeExceptionally(new IOException("no node is healthy"));
           } else {
-            end.complete(new CommandEnd(0, "healthy: " + String.join(", ", all)));
+            end.complete(new TestCommandResult(0, "healthy: " + String.join(", ", healthyNodes)));
           }
         });
-    return new Look(end);
+    return new RunningCheck(end);
   }
 
-  private record Look(CompletableFuture<CommandEnd> end) implements RunningCommand {
+  private record RunningCheck(CompletableFuture<TestCommandResult> onExit)
+      implements RunningCommand {
 
     @Override
     public void cancel() {
-      end.completeExceptionally(new IOException("it was not waited for"));
+      onExit.completeExceptionally(new IOException("it was not waited for"));
     }
   }
 }

@@ -75,7 +75,10 @@ public final class IgnoredOptions {
           refusal(key, given, run)
               .map(reason -> new Problem(reason, isError))
               .or(() ->
-                  OptionRule.of(key).warning().in(run).map(reason -> new Problem(reason, false)));
+                  OptionRule.of(key)
+                      .warning()
+                      .evaluate(run)
+                      .map(reason -> new Problem(reason, false)));
       if (problem.isEmpty()) {
         used.add(option);
         ignored.remove(option);
@@ -108,7 +111,7 @@ public final class IgnoredOptions {
   }
 
   private static Optional<String> refusal(ScenarioKey<?> key, GivenOptions given, RunRequest run) {
-    Optional<String> reason = OptionRule.of(key).refusal().in(run);
+    Optional<String> reason = OptionRule.of(key).refusal().evaluate(run);
     if (!key.equals(ClusterSettings.NODES)) {
       return reason;
     }

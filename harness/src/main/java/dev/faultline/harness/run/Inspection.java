@@ -38,42 +38,52 @@ public record Inspection(List<Node> nodes, Optional<Duration> divergence) {
    * there.
    *
    * @param stored the history that the replay should repeat
-   * @param end abandons the replay when it completes
+   * @param cancellation abandons the replay when it completes
    * @return empty if the replay ended or was abandoned before that time
    */
   public static Optional<Inspection> of(
-      RunRequest request, History stored, Duration at, Path directory, CompletableFuture<Void> end)
+      RunRequest request,
+      History stored,
+      Duration at,
+      Path directory,
+      CompletableFuture<Void> cancellation)
       throws EnvironmentException, IOException {
-    SimulatedEnvironment world = new SimulatedEnvironment(request, directory.resolve("logs"), end);
+    SimulatedEnvironment environment =
+        new SimulatedEnvironment(request, directory.resolve("logs"), cancellation);
     List<Event> replayed = new ArrayList<>();
-    CompletableFuture<Inspection> taken = new CompletableFuture<>();
-    Runnable take =
+    CompletableFuture<Inspection> captured = new CompletableFuture<>();
+    Runnable capture =
         () -> {
           try {
-            taken.complete(
+            captured.complete(
                 new Inspection(
-                    snapshots(world.cluster(), directory), divergence(stored, replayed, at)));
+                    snapshots(environment.cluster(), directory), divergence(stored, replayed, at)));
           } catch (IOException e) {
-            taken.completeExceptionally(e);
+            captured.completeExceptionally(e);
           }
-          end.complete(null);
+          cancellation.complete(null);
         };
     Recorder recorder =
         event -> {
           if (replayed.isEmpty()) { // The first event marks time 0.
-            world.scheduler().after(at.toNanos(), take);
+            environment.scheduler().after(at.toNanos(), capture);
           }
           replayed.add(event);
         };
     var unused =
-        world.awaitUnlessAbandoned(
+        environment.awaitUnlessAbandoned(
             new ClusterPhase(
-                    request, world, () -> recorder, RunListener.SILENT, new Interruptions(), null)
-                .carryOut());
-    if (!taken.isDone()) {
+                    request,
+                    environment,
+                    () -> recorder,
+                    RunListener.SILENT,
+                    new Interruptions(),
+                    null)
+                .execute());
+    if (!captured.isDone()) {
       return Optional.empty();
     }
-    Inspection inspection = LocalEnvironment.result(taken);
+    Inspection inspection = LocalEnvironment.result(captured);
     inspection.writeStacks(
         directory); // Outside the event loop, since finding source lines is slow.
     return Optional.of(inspection);
@@ -93,7 +103,9 @@ public record Inspection(List<Node> nodes, Optional<Duration> divergence) {
     for (int i = 0; i < Math.max(stored.size(), replayed.size()); i++) {
       Event expected = i < stored.size() ? stored.event(i) : null;
       Event actual = i < replayed.size() ? replayed.get(i) : null;
-      if (expected == null || actual == null || !LegacyFaultEvents.isRepeatedBy(expected, actual)) {
+      if (expected == null
+          || actual == null
+          || !LegacyFaultEvents.isReproducedBy(expected, actual)) {
         return Stream.of(expected, actual)
             .filter(Objects::nonNull)
             .map(event -> Duration.ofNanos(event.timeNanos()))

@@ -17,11 +17,11 @@ final class Interruptions {
   private static final String INTERRUPTED = "interrupted";
 
   private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
-  private final CompletableFuture<String> loss = new CompletableFuture<>();
-  private final CompletableFuture<RunLifecycle> begun = new CompletableFuture<>();
+  private final CompletableFuture<String> infrastructureFailure = new CompletableFuture<>();
+  private final CompletableFuture<RunLifecycle> startedLifecycle = new CompletableFuture<>();
 
   /** Completes when all events so far have been delivered, in order. */
-  private CompletableFuture<RunLifecycle> delivered = begun;
+  private CompletableFuture<RunLifecycle> delivered = startedLifecycle;
 
   /** Signals that the user has interrupted the run. */
   void interrupt() {
@@ -38,7 +38,7 @@ final class Interruptions {
   }
 
   /** Registers the child JVM that executes the run, so that an interruption terminates it too. */
-  void elsewhere(Process jvm) {
+  void registerChildJvm(Process jvm) {
     var unused = interrupted.whenComplete((unused2, unused3) -> jvm.destroy());
   }
 
@@ -46,30 +46,30 @@ final class Interruptions {
    * Aborts the run because of an infrastructure failure. Only the first failure is kept, since
    * later ones are its consequences.
    */
-  void lose(String what) {
-    loss.complete(what);
+  void abort(String reason) {
+    infrastructureFailure.complete(reason);
   }
 
-  void loseHistory(IOException failure) {
-    lose(FullDisk.named("the history cannot be written: " + failure.getMessage()));
+  void abortOnHistoryError(IOException failure) {
+    abort(FullDisk.withDiagnosis("the history cannot be written: " + failure.getMessage()));
   }
 
-  Optional<String> loss() {
-    return Optional.ofNullable(loss.getNow(null));
+  Optional<String> infrastructureFailure() {
+    return Optional.ofNullable(infrastructureFailure.getNow(null));
   }
 
   /** Delivers a node event to the run, or queues it until the run has started. */
-  synchronized void deliver(Consumer<RunLifecycle> news) {
+  synchronized void deliver(Consumer<RunLifecycle> event) {
     delivered =
-        delivered.thenApply(life -> {
-          news.accept(life);
-          return life;
+        delivered.thenApply(lifecycle -> {
+          event.accept(lifecycle);
+          return lifecycle;
         });
   }
 
-  void living(RunLifecycle life) {
-    begun.complete(life);
-    var unused = interrupted.whenComplete((unused2, unused3) -> life.stop(INTERRUPTED));
-    var unused4 = loss.thenAccept(life::stop);
+  void attach(RunLifecycle lifecycle) {
+    startedLifecycle.complete(lifecycle);
+    var unused = interrupted.whenComplete((unused2, unused3) -> lifecycle.stop(INTERRUPTED));
+    var unused4 = infrastructureFailure.thenAccept(lifecycle::stop);
   }
 }

@@ -69,7 +69,7 @@ record LoadedSystem(
     implements AutoCloseable {
 
   /** The system file argument that enables membership changes. */
-  private static final String MEMBERS_CHANGE = "members=true";
+  private static final String MEMBERSHIP_ARGUMENT = "members=true";
 
   /**
    * Loads the system of {@code scenario}.
@@ -83,12 +83,14 @@ record LoadedSystem(
       Optional<FaultPlan> plan = scenario.faults().plan().map(PlanSource::plan);
       return new LoadedSystem(
           system(scenario, plan, Optional.empty(), plugins),
-          cluster.plugins().isEmpty() ? WorkloadCatalog.ofClassPath() : WorkloadCatalog.in(plugins),
+          cluster.plugins().isEmpty()
+              ? WorkloadCatalog.ofClassPath()
+              : WorkloadCatalog.load(plugins),
           plan,
           plugins);
     } catch (RuntimeException e) {
       close(plugins);
-      throw e instanceof UserError mistake ? scenario.placed(mistake) : e;
+      throw e instanceof UserError error ? scenario.withFilePosition(error) : e;
     }
   }
 
@@ -103,14 +105,14 @@ record LoadedSystem(
     ClusterSettings cluster = scenario.cluster();
     String name = cluster.system();
     List<String> arguments = new ArrayList<>(cluster.options().arguments());
-    if (RunSetup.isAskedFor(StandardFault.MEMBER, scenario)
+    if (RunSetup.isRequested(StandardFault.MEMBER, scenario)
         || plan.stream().anyMatch(given -> given.kinds().contains(StandardFault.MEMBER))) {
-      arguments.addFirst(MEMBERS_CHANGE); // The user's arguments come later and override it.
+      arguments.addFirst(MEMBERSHIP_ARGUMENT); // The user's arguments come later and override it.
     }
     try {
       return switch (scenario.system()) {
         case SystemChoice.Composed(var compose) -> compose.system(plugins);
-        case SystemChoice.Described(Path file) ->
+        case SystemChoice.DefinitionFile(Path file) ->
             SystemFile.read(file, version, arguments, plugins);
         case SystemChoice.Unreadable file -> throw file.cause();
         case SystemChoice.JavaClass unused ->
@@ -119,12 +121,13 @@ record LoadedSystem(
             SystemFile.read(
                 builtIn.path(), version.or(() -> BuiltInSystems.version(name)), arguments, plugins);
         case SystemChoice.Registered unused ->
-            (cluster.plugins().isEmpty() ? Systems.ofClassPath() : Systems.in(plugins)).named(name);
+            (cluster.plugins().isEmpty() ? Systems.ofClassPath() : Systems.discover(plugins))
+                .named(name);
       };
     } catch (IllegalArgumentException e) {
       throw new UserError("system", String.valueOf(e.getMessage()));
     } catch (NoSuchFileException unused) {
-      throw new UserError("system", TextFile.missing(Path.of(name)));
+      throw new UserError("system", TextFile.notFoundMessage(Path.of(name)));
     } catch (TextFile.UnreadableException e) {
       throw new UserError("system", String.valueOf(e.getMessage()));
     } catch (IOException e) {
@@ -136,19 +139,23 @@ record LoadedSystem(
    * Returns the custom faults provided by the system and by plugins. A fault requested by its class
    * name needs no entry in META-INF.
    *
-   * @param speaking this system, with TLS configured if the run uses it
-   * @param asked the requested fault kinds
+   * @param configuredSystem this system, with TLS configured if the run uses it
+   * @param requested the requested fault kinds
    */
-  List<FaultProvider> faults(SystemUnderTest speaking, Collection<? extends FaultKind> asked) {
-    List<FaultProvider> faults = new ArrayList<>(speaking.faults());
+  List<FaultProvider> faults(
+      SystemUnderTest configuredSystem, Collection<? extends FaultKind> requested) {
+    List<FaultProvider> faults = new ArrayList<>(configuredSystem.faults());
     try {
       for (FaultProvider found : ServiceLoader.load(FaultProvider.class, plugins)) {
-        faults.removeIf(own -> own instanceof Maintenance && own.name().equals(found.name()));
+        faults.removeIf(
+            custom -> custom instanceof Maintenance && custom.name().equals(found.name()));
         faults.add(found);
       }
-      for (FaultKind kind : asked) {
-        if (kind instanceof CustomFault own && own.isClass() && !has(faults, own.word())) {
-          faults.add(Plugins.instance(FaultProvider.class, own.word(), "faults", plugins));
+      for (FaultKind kind : requested) {
+        if (kind instanceof CustomFault custom
+            && custom.isClassName()
+            && !has(faults, custom.label())) {
+          faults.add(Plugins.instance(FaultProvider.class, custom.label(), "faults", plugins));
         }
       }
     } catch (ServiceConfigurationError | LinkageError e) {
@@ -156,7 +163,7 @@ record LoadedSystem(
     }
     for (FaultProvider fault : faults) {
       String name = fault.name();
-      if (!CustomFault.isName(name)
+      if (!CustomFault.isValidName(name)
           || faults.stream().filter(other -> other.name().equals(name)).count() > 1) {
         throw new UserError(
             "faults",
@@ -218,7 +225,10 @@ record LoadedSystem(
             "services",
             known.isEmpty()
                 ? "services can be named only for a Compose file; use --nodes with a number"
-                : "unknown service '" + service + "'" + NearestName.choice(service, known));
+                : "unknown service '"
+                    + service
+                    + "'"
+                    + NearestName.hintWithChoices(service, known));
       }
     }
     if (roles.clientNodes().isEmpty()) {
@@ -238,7 +248,7 @@ record LoadedSystem(
    *
    * @throws UserError if the system does not support TLS
    */
-  SystemUnderTest speaking(Optional<RunCertificates> certificates) {
+  SystemUnderTest withTls(Optional<RunCertificates> certificates) {
     if (certificates.isEmpty()) {
       return system;
     }
@@ -272,17 +282,17 @@ record LoadedSystem(
    *
    * @throws UserError listing the unsupported operations
    */
-  static void refuseWhatIsMissing(RunRequest run) {
+  static void requireSupportedOperations(RunRequest run) {
     if (run.scenario().cluster().kind() == ClusterKind.EXISTING) {
       ExistingCluster.validate(run.system());
     }
-    Set<Class<? extends Operation>> known;
+    Set<Class<? extends Operation>> supported;
     try (ClientFactory clients = clients(run.system(), run.scenario())) {
-      known = clients.supports(); // No client is opened, since no node is running yet.
+      supported = clients.supports(); // No client is opened, since no node is running yet.
     } catch (RuntimeException unused) { // For example, a system that only a test accesses.
       return; // The error is reported when the clients are opened.
     }
-    List<Class<? extends Operation>> missing = missing(run.workload(), known);
+    List<Class<? extends Operation>> missing = unsupportedOperations(run.workload(), supported);
     if (!missing.isEmpty()) {
       throw new UserError(
           "workload " + run.workload().name(),
@@ -291,34 +301,37 @@ record LoadedSystem(
               .formatted(
                   run.system().name(),
                   names(missing),
-                  names(known),
+                  names(supported),
                   missing.equals(List.of(Operation.CompareAndSet.class))
                       ? "; disable compare-and-set with --cas 0"
                       : "",
-                  possible(known)));
+                  supportedWorkloads(supported)));
     }
   }
 
-  private static List<Class<? extends Operation>> missing(
-      Workload workload, Set<Class<? extends Operation>> known) {
+  private static List<Class<? extends Operation>> unsupportedOperations(
+      Workload workload, Set<Class<? extends Operation>> supported) {
     return workload.needs().stream()
-        .filter(needed -> known.stream().noneMatch(one -> one.isAssignableFrom(needed)))
+        .filter(needed -> supported.stream().noneMatch(type -> type.isAssignableFrom(needed)))
         .toList();
   }
 
-  private static String possible(Set<Class<? extends Operation>> known) {
+  private static String supportedWorkloads(Set<Class<? extends Operation>> supported) {
     WorkloadCatalog catalog = WorkloadCatalog.ofClassPath();
     List<String> possible = new ArrayList<>();
-    if (known.contains(NamedOperation.Question.class)) {
+    if (supported.contains(NamedOperation.Question.class)) {
       possible.add(RulesWorkload.NAME);
     }
     for (WorkloadFactory factory : catalog.all()) {
       GivenOptions named = GivenOptions.ofOptions(Map.of(Workloads.WORKLOAD, factory.name()));
-      if (missing(catalog.choose(Scenario.resolve(named)).workload(), known).isEmpty()) {
+      if (unsupportedOperations(catalog.choose(Scenario.resolve(named)).workload(), supported)
+          .isEmpty()) {
         possible.add(factory.name());
-      } else if (missing(
-              catalog.choose(Scenario.resolve(named.with(Scenario.named("cas"), "0"))).workload(),
-              known)
+      } else if (unsupportedOperations(
+              catalog
+                  .choose(Scenario.resolve(named.with(Scenario.keyNamed("cas"), "0")))
+                  .workload(),
+              supported)
           .isEmpty()) {
         possible.add(factory.name() + " with --cas 0");
       }
@@ -336,7 +349,7 @@ record LoadedSystem(
     if (scenario.cluster().kind() == ClusterKind.SIMULATED && inProcess.isPresent()) {
       return inProcess.get().simulatedClients(Map.of(), timeout);
     }
-    InetSocketAddress nowhere = Loopback.at(0);
-    return system.clients(Maps.toMap(scenario.cluster().nodeNames(), node -> nowhere), timeout);
+    InetSocketAddress placeholder = Loopback.at(0);
+    return system.clients(Maps.toMap(scenario.cluster().nodeNames(), node -> placeholder), timeout);
   }
 }

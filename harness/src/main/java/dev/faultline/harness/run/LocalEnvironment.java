@@ -16,7 +16,7 @@ import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.RealScheduler;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.process.CommandFolder;
+import dev.faultline.harness.process.LocalCommandRunner;
 import dev.faultline.harness.process.ProcessCluster;
 import dev.faultline.harness.scenario.HostSettings;
 import dev.faultline.harness.scenario.Scenario;
@@ -53,13 +53,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalEnvironment implements RunEnvironment {
 
-  private static final OperatingSystemMXBean MACHINE = ManagementFactory.getOperatingSystemMXBean();
+  private static final OperatingSystemMXBean OS_BEAN = ManagementFactory.getOperatingSystemMXBean();
 
   /**
    * The load average per processor at which the machine counts as overloaded, because a node gets
    * only a fraction of the CPU time that it needs.
    */
-  private static final int TOO_MANY_TASKS = 3;
+  private static final int OVERLOAD_THRESHOLD = 3;
 
   private final RunRequest request;
   private final RunDirectory directory;
@@ -67,7 +67,7 @@ final class LocalEnvironment implements RunEnvironment {
   private final RandomGenerator random;
   private final GcPauses gc = new GcPauses();
   private final ChaosSource chaos;
-  private volatile @Nullable CommandFolder commands;
+  private volatile @Nullable LocalCommandRunner commands;
   private final RealScheduler loop;
   private final ExecutorService blocking =
       Executors.newSingleThreadExecutor(
@@ -88,7 +88,7 @@ final class LocalEnvironment implements RunEnvironment {
     this.random = request.scenario().seed().fork("ports" + ledger.id()).random();
     this.loop =
         RealScheduler.start(
-            "faultline-loop", defect -> interruptions.lose("a defect in the harness: " + defect));
+            "faultline-loop", defect -> interruptions.abort("a defect in the harness: " + defect));
   }
 
   @Override
@@ -101,8 +101,8 @@ final class LocalEnvironment implements RunEnvironment {
       return stage.toCompletableFuture().join();
     } catch (CompletionException e) {
       switch (e.getCause()) {
-        case EnvironmentException lacking -> throw lacking;
-        case IOException unreadable -> throw unreadable;
+        case EnvironmentException environmentError -> throw environmentError;
+        case IOException ioError -> throw ioError;
         case null, default -> throw new IllegalStateException("the run was aborted", e.getCause());
       }
     }
@@ -124,7 +124,7 @@ final class LocalEnvironment implements RunEnvironment {
   }
 
   @Override
-  public void ends() {
+  public void beforeShutdown() {
     try {
       ShutdownMark.write(directory.logs());
     } catch (IOException unused) {
@@ -133,13 +133,14 @@ final class LocalEnvironment implements RunEnvironment {
   }
 
   @Override
-  public void note(String remark) {
-    ledger.remark(remark);
+  public void recordInLedger(String message) {
+    ledger.addComment(message);
   }
 
   @Override
   public ManagedCluster createCluster(ClusterEvents events) throws EnvironmentException {
-    Set<Capability> needs = request.plan().needs(request.scenario().cluster().nodes());
+    Set<Capability> needs =
+        request.plan().requiredCapabilities(request.scenario().cluster().nodes());
     ClusterLayout layout =
         new ClusterLayout(
             request.system(),
@@ -156,7 +157,7 @@ final class LocalEnvironment implements RunEnvironment {
             needs.contains(Capability.DISK),
             request.upgrade());
     try {
-      deleteTraces();
+      cleanUpFailedStart();
       if (request.certificates().isPresent()) {
         request.certificates().get().writeClient(RunFiles.certificates(directory));
       }
@@ -186,21 +187,21 @@ final class LocalEnvironment implements RunEnvironment {
 
   @Override
   public List<CommandRunner> commandRunners(ManagedCluster cluster) {
-    List<CommandRunner> places = new ArrayList<>(cluster.commandRunners());
+    List<CommandRunner> runners = new ArrayList<>(cluster.commandRunners());
     Optional<Path> folder = request.scenario().load().commands();
     if (folder.isPresent()) {
       commands =
-          new CommandFolder(
+          new LocalCommandRunner(
               folder.get(),
-              CommandFiles.addresses(cluster.endpointsForClients()),
+              CommandFiles.addressVariables(cluster.workloadEndpoints()),
               directory.logs(),
               ledger);
-      places.add(commands);
-    } else if (!places.isEmpty()) {
-      places.add(
-          new HealthCommandRunner(cluster.nodes(), cluster::checkHealth, List.copyOf(places)));
+      runners.add(commands);
+    } else if (!runners.isEmpty()) {
+      runners.add(
+          new HealthCommandRunner(cluster.nodes(), cluster::checkHealth, List.copyOf(runners)));
     }
-    return places;
+    return runners;
   }
 
   @Override
@@ -216,7 +217,7 @@ final class LocalEnvironment implements RunEnvironment {
    * Deletes the logs and data of a failed start, because a node's data still contains the old
    * addresses.
    */
-  private void deleteTraces() throws IOException {
+  private void cleanUpFailedStart() throws IOException {
     for (String node : request.scenario().cluster().nodeNames()) {
       Files.deleteIfExists(directory.logs(node).resolve("node.log"));
       new ProgramOutput(directory.logs(node)).deleteAssertions();
@@ -226,36 +227,36 @@ final class LocalEnvironment implements RunEnvironment {
 
   @Override
   public LogTail log(String node) {
-    return LogTail.in(directory.logs(node));
+    return LogTail.read(directory.logs(node));
   }
 
   @Override
-  public String hint() {
-    double average = MACHINE.getSystemLoadAverage();
+  public String startupAdvice() {
+    double average = OS_BEAN.getSystemLoadAverage();
     String advice = request.system().adviceOnStart();
     return (advice.isEmpty() ? "" : advice + "\n")
         + "The nodes' logs are in "
         + directory.logs()
         + "."
-        + (tasksPerProcessor() < TOO_MANY_TASKS
+        + (loadPerProcessor() < OVERLOAD_THRESHOLD
             ? ""
             : String.format(
                 Locale.ROOT,
                 " This machine is overloaded: its load is %.0f on %d CPUs.",
                 average,
-                MACHINE.getAvailableProcessors()));
+                OS_BEAN.getAvailableProcessors()));
   }
 
   @Override
-  public double tasksPerProcessor() {
+  public double loadPerProcessor() {
     // The load average is negative if the operating system does not provide it.
-    return Math.max(MACHINE.getSystemLoadAverage() / MACHINE.getAvailableProcessors(), 0);
+    return Math.max(OS_BEAN.getSystemLoadAverage() / OS_BEAN.getAvailableProcessors(), 0);
   }
 
   @Override
-  public void begins() throws IOException {
+  public void beforeClientsStart() throws IOException {
     chaos.begin();
-    loop.forgetLateness();
+    loop.resetLateness();
   }
 
   @Override
@@ -265,7 +266,7 @@ final class LocalEnvironment implements RunEnvironment {
         lateness.p99Nanos(),
         lateness.maxNanos(),
         gc.longestNanos(),
-        Math.round(tasksPerProcessor()));
+        Math.round(loadPerProcessor()));
   }
 
   /**

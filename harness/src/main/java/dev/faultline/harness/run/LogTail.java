@@ -14,20 +14,20 @@ import java.util.regex.Pattern;
 /**
  * An excerpt of a node's log that explains why the node is not running.
  *
- * @param place the location of the full log, for display
+ * @param location the location of the full log, for display
  * @param cause the cause of the first logged failure, in one line; empty if the log contains none
  * @param tail the last lines, oldest first; empty if the log cannot be read
  */
-record LogTail(String place, Optional<String> cause, List<String> tail) {
+record LogTail(String location, Optional<String> cause, List<String> tail) {
 
-  private static final int LINES = 40;
+  private static final int MAX_LINES = 40;
 
   /** Matches a logged or printed Java exception and its message. */
   private static final Pattern EXCEPTION =
       Pattern.compile("(?<what>([\\w$]+\\.)+[A-Z][\\w$]*(Exception|Error)\\b(: .*)?)");
 
   private static final String UNKNOWN_GO_FLAG = "flag provided but not defined: ";
-  private static final String PYTHON = "Traceback (most recent call last):";
+  private static final String PYTHON_TRACEBACK = "Traceback (most recent call last):";
   private static final String CAUSED_BY = "Caused by: ";
 
   /** Matches a stack frame, or the line that counts omitted frames. */
@@ -35,7 +35,7 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
       Pattern.compile("\\s+(at .*|\\.\\.\\. \\d+ (more|common .*))");
 
   /** Reads the log of the node whose files are in {@code directory}. */
-  static LogTail in(Path directory) {
+  static LogTail read(Path directory) {
     try {
       // The truncated last line of a killed process may not be valid UTF-8.
       return of(
@@ -46,9 +46,11 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
     }
   }
 
-  static LogTail of(String place, List<String> lines) {
+  static LogTail of(String location, List<String> lines) {
     return new LogTail(
-        place, firstCause(lines), lines.subList(Math.max(0, lines.size() - LINES), lines.size()));
+        location,
+        firstCause(lines),
+        lines.subList(Math.max(0, lines.size() - MAX_LINES), lines.size()));
   }
 
   private static Optional<String> firstCause(List<String> lines) {
@@ -56,11 +58,11 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
       String line = lines.get(i);
 
       Matcher exception = EXCEPTION.matcher(line);
-      if (line.startsWith(PYTHON)) {
+      if (line.startsWith(PYTHON_TRACEBACK)) {
         return lines.stream().skip(i + 1).filter(next -> !next.startsWith(" ")).findFirst();
       }
       if (exception.find()) {
-        return Optional.of(deepest(exception.group("what"), lines.subList(i + 1, lines.size())));
+        return Optional.of(rootCause(exception.group("what"), lines.subList(i + 1, lines.size())));
       }
       Optional<String> panic = CrashMessage.panicIn(line);
       if (panic.isPresent() || line.contains(UNKNOWN_GO_FLAG)) {
@@ -71,9 +73,9 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
   }
 
   /** Returns the root cause of the stack trace that starts with {@code first}. */
-  private static String deepest(String first, List<String> after) {
+  private static String rootCause(String first, List<String> followingLines) {
     String cause = first;
-    for (String line : after) {
+    for (String line : followingLines) {
       if (line.startsWith(CAUSED_BY)) {
         cause = line.substring(CAUSED_BY.length());
       } else if (!FRAME.matcher(line).matches()) {
@@ -101,7 +103,7 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
     return containsText("address already in use");
   }
 
-  private boolean containsText(String what) {
-    return tail.stream().anyMatch(line -> line.toLowerCase(Locale.ROOT).contains(what));
+  private boolean containsText(String text) {
+    return tail.stream().anyMatch(line -> line.toLowerCase(Locale.ROOT).contains(text));
   }
 }

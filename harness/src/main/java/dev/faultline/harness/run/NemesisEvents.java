@@ -12,7 +12,7 @@ import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.results.FaultCoverage;
 import dev.faultline.results.NodeRole;
-import dev.faultline.results.WallReading;
+import dev.faultline.results.WallClockAnchor;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +35,10 @@ public final class NemesisEvents {
    * Returns the event that starts the main phase, with the planned fault kinds and the target rate
    * of operations.
    */
-  static Event main(long timeNanos, List<String> kinds, double perSecond) {
+  static Event mainPhase(long timeNanos, List<String> kinds, double perSecond) {
     return phase(
         timeNanos,
-        of("main")
+        phaseValue("main")
             .with("faults", new Json.Array(kinds.stream().map(Json::of).toList()))
             .with("rate", Json.of(Math.round(perSecond))));
   }
@@ -62,7 +62,7 @@ public final class NemesisEvents {
   }
 
   /** Returns an event that maps a time in the history to wall-clock time. */
-  static Event clock(WallReading reading) {
+  static Event clock(WallClockAnchor reading) {
     return event(
         reading.nanos(), CLOCK, new Json.Obj(Map.of(WALL, Json.of(reading.wall().toString()))));
   }
@@ -71,10 +71,10 @@ public final class NemesisEvents {
    * Returns the wall-clock reading recorded by {@link #clock}; empty for older histories that have
    * none.
    */
-  public static Optional<WallReading> clockIn(History history) {
+  public static Optional<WallClockAnchor> clockIn(History history) {
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) == Event.NEMESIS) {
-        Optional<WallReading> reading = clockIn(history.event(i));
+        Optional<WallClockAnchor> reading = clockIn(history.event(i));
         if (reading.isPresent()) {
           return reading;
         }
@@ -86,12 +86,12 @@ public final class NemesisEvents {
   /**
    * Returns the wall-clock reading in {@code event}; empty unless it was created by {@link #clock}.
    */
-  static Optional<WallReading> clockIn(Event event) {
+  static Optional<WallClockAnchor> clockIn(Event event) {
     return event.isNemesis()
             && event.f().equals(CLOCK)
             && event.value() instanceof Json.Obj(Map<String, Json> members)
             && members.get(WALL) instanceof Json.Text(String wall)
-        ? Optional.of(new WallReading(Instant.parse(wall), event.timeNanos()))
+        ? Optional.of(new WallClockAnchor(Instant.parse(wall), event.timeNanos()))
         : Optional.empty();
   }
 
@@ -100,27 +100,32 @@ public final class NemesisEvents {
    * began.
    */
   static Event recovered(long timeNanos, long nanos, List<String> notServing) {
-    Json.Obj value = of(Phase.RECOVERED).with("nanos", Json.of(nanos));
+    Json.Obj value = phaseValue(Phase.RECOVERED).with("nanos", Json.of(nanos));
     Json nodes = new Json.Array(notServing.stream().map(Json::of).toList());
     return phase(timeNanos, notServing.isEmpty() ? value : value.with(Phase.NOT_SERVING, nodes));
   }
 
   /**
-   * Returns the event for a cluster that did not recover in time. {@code missing} describes the
-   * unmet condition, and {@code doubt} any reason why the system is not to blame for it.
+   * Returns the event for a cluster that did not recover in time. {@code unmetCondition} describes
+   * the unmet condition, and {@code inconclusiveReason} any reason why the system is not to blame
+   * for it.
    */
   static Event unrecovered(
       long timeNanos,
-      String missing,
-      Optional<String> doubt,
-      long lateNanos,
+      String unmetCondition,
+      Optional<String> inconclusiveReason,
+      long schedulingDelayNanos,
       double tasksPerProcessor) {
     Json.Obj value =
-        of(Phase.UNRECOVERED)
-            .with(Phase.MISSING, Json.of(missing))
-            .with(Phase.LATE, Json.of(lateNanos))
+        phaseValue(Phase.UNRECOVERED)
+            .with(Phase.UNMET_CONDITION, Json.of(unmetCondition))
+            .with(Phase.SCHEDULING_DELAY, Json.of(schedulingDelayNanos))
             .with(Phase.TASKS_PER_PROCESSOR, Json.of(Math.round(tasksPerProcessor)));
-    return phase(timeNanos, doubt.map(why -> value.with(Phase.DOUBT, Json.of(why))).orElse(value));
+    return phase(
+        timeNanos,
+        inconclusiveReason
+            .map(reason -> value.with(Phase.INCONCLUSIVE_REASON, Json.of(reason)))
+            .orElse(value));
   }
 
   /**
@@ -128,37 +133,41 @@ public final class NemesisEvents {
    * recovery.
    */
   static Event stopped(long timeNanos, String reason) {
-    return phase(timeNanos, of(STOPPED).with("reason", Json.of(reason)));
+    return phase(timeNanos, phaseValue(STOPPED).with("reason", Json.of(reason)));
   }
 
   /** Returns the event for the start of a phase that has no further details. */
   static Event phase(long timeNanos, String phase) {
-    return phase(timeNanos, of(phase));
+    return phase(timeNanos, phaseValue(phase));
   }
 
   static Event leader(long timeNanos, String node, long term) {
-    return phase(timeNanos, of("leader").with("node", Json.of(node)).with("term", Json.of(term)));
+    return phase(
+        timeNanos, phaseValue("leader").with("node", Json.of(node)).with("term", Json.of(term)));
   }
 
   /** Returns the event for a node that was observed to be no longer the leader of {@code term}. */
   static Event deposed(long timeNanos, String node, long term) {
-    return phase(timeNanos, of("deposed").with("node", Json.of(node)).with("term", Json.of(term)));
+    return phase(
+        timeNanos, phaseValue("deposed").with("node", Json.of(node)).with("term", Json.of(term)));
   }
 
   static Event powerFailed(long timeNanos, List<String> nodes) {
     Json names = new Json.Array(nodes.stream().map(Json::of).toList());
-    return phase(timeNanos, of(Phase.POWER_FAILED).with(Phase.NODES, names));
+    return phase(timeNanos, phaseValue(Phase.POWER_FAILED).with(Phase.NODES, names));
   }
 
   static Event exited(long timeNanos, NodeExit exit) {
     Json.Obj end =
-        of("exited").with("node", Json.of(exit.node())).with("code", Json.of(exit.exitCode()));
+        phaseValue("exited")
+            .with("node", Json.of(exit.node()))
+            .with("code", Json.of(exit.exitCode()));
     if (!exit.reason().isEmpty()) {
       end = end.with("reason", Json.of(exit.reason()));
     }
     return phase(
         timeNanos,
-        exit.about().equals(About.NOTHING) ? end : end.with(Phase.ABOUT, exit.about().json()));
+        exit.about().equals(About.NOTHING) ? end : end.with(Phase.SUBJECT, exit.about().json()));
   }
 
   /**
@@ -169,7 +178,7 @@ public final class NemesisEvents {
   static Event version(
       long timeNanos, String node, boolean upgraded, String source, Optional<String> reported) {
     Json.Obj value =
-        of(Phase.VERSION)
+        phaseValue(Phase.VERSION)
             .with("node", Json.of(node))
             .with("upgraded", Json.of(upgraded))
             .with("source", Json.of(source));
@@ -186,7 +195,7 @@ public final class NemesisEvents {
             .toList();
     return phase(
         timeNanos,
-        of(Phase.CORRUPTED)
+        phaseValue(Phase.CORRUPTED)
             .with("node", Json.of(node))
             .with("file", Json.of(damage.file()))
             .with("bytes", new Json.Array(ranges))
@@ -197,7 +206,7 @@ public final class NemesisEvents {
   static Event refused(long timeNanos, NodeExit exit, String after) {
     return phase(
         timeNanos,
-        of(Phase.REFUSED)
+        phaseValue(Phase.REFUSED)
             .with("node", Json.of(exit.node()))
             .with("code", Json.of(exit.exitCode()))
             .with("after", Json.of(after)));
@@ -208,7 +217,7 @@ public final class NemesisEvents {
     return event(timeNanos, Assertion.FUNCTION, assertion.json());
   }
 
-  private static Json.Obj of(String phase) {
+  private static Json.Obj phaseValue(String phase) {
     return new Json.Obj(Map.of("phase", Json.of(phase)));
   }
 

@@ -34,7 +34,7 @@ record OptionRule(Reason refusal, Reason warning) {
 
   /** Returns why a key has no effect on a run; empty if it has one. */
   interface Reason {
-    Optional<String> in(RunRequest run);
+    Optional<String> evaluate(RunRequest run);
   }
 
   /** These take effect in every run, or {@link RunSetup} refuses them. */
@@ -60,7 +60,7 @@ record OptionRule(Reason refusal, Reason warning) {
           "check-time");
 
   /** These are refused where {@link ScenarioKey#unused} gives a reason. */
-  private static final List<String> REQUESTS =
+  private static final List<String> REFUSED_IF_UNUSED =
       List.of(
           "nodes",
           "failpoint",
@@ -76,7 +76,7 @@ record OptionRule(Reason refusal, Reason warning) {
   /**
    * These get a warning there, as do the options of workloads. See also {@link UnusedBuildError}.
    */
-  private static final List<String> TUNINGS =
+  private static final List<String> WARNED_IF_UNUSED =
       List.of(
           "program",
           "image",
@@ -100,25 +100,28 @@ record OptionRule(Reason refusal, Reason warning) {
   private static OptionRule create(ScenarioKey<?> key) {
     Reason declared = run -> key.unused().apply(run.scenario());
     return switch (key.word()) {
-      case "deviation" -> refusing(OptionRule::isRunning);
+      case "deviation" -> refusing(OptionRule::alreadyRunningReason);
       case "arguments" ->
-          warning(run -> isRunning(run).filter(unused -> run.scenario().system().file().isEmpty()));
-      case "heartbeat" -> warning(run -> isRunning(run).or(() -> lacksHeartbeat(run.scenario())));
+          warning(run ->
+              alreadyRunningReason(run).filter(unused -> run.scenario().system().file().isEmpty()));
+      case "heartbeat" ->
+          warning(run -> alreadyRunningReason(run).or(() -> lacksHeartbeat(run.scenario())));
       case "concurrency", "clients", "rate" -> warning(run -> lacksClients(run.scenario()));
       case "faults" ->
           new OptionRule(
               run ->
                   declared
-                      .in(run)
+                      .evaluate(run)
                       .filter(unused ->
                           !run.scenario().faults().kinds().stream()
-                              .allMatch(fault -> has(run, fault.kind()))),
+                              .allMatch(fault -> plansFault(run, fault.kind()))),
               declared);
       case "upgrade-to" ->
-          refusing(
-              run -> reason(!has(run, StandardFault.UPGRADE), "the plan has no upgrade steps"));
+          refusing(run ->
+              reason(!plansFault(run, StandardFault.UPGRADE), "the plan has no upgrade steps"));
       case "corrupt-files" ->
-          warning(run -> reason(!has(run, StandardFault.CORRUPT), "it requires --faults corrupt"));
+          warning(run ->
+              reason(!plansFault(run, StandardFault.CORRUPT), "it requires --faults corrupt"));
       case "wipe-on-restart" ->
           warning(run ->
               reason(
@@ -131,8 +134,8 @@ record OptionRule(Reason refusal, Reason warning) {
       // Released hunts gave the faults of Java servers to every simulator.
       case "with" -> new OptionRule(declared, OptionRule::unsupportedFault);
       case String name when ALWAYS_USED.contains(name) -> warning(OptionRule::never);
-      case String name when REQUESTS.contains(name) -> refusing(declared);
-      case String name when TUNINGS.contains(name) -> warning(declared);
+      case String name when REFUSED_IF_UNUSED.contains(name) -> refusing(declared);
+      case String name when WARNED_IF_UNUSED.contains(name) -> warning(declared);
       default -> {
         Preconditions.checkState(Workloads.options().contains(key), "--%s has no OptionRule", key);
         yield ofWorkload(key);
@@ -166,11 +169,11 @@ record OptionRule(Reason refusal, Reason warning) {
     return holds ? Optional.of(text) : Optional.empty();
   }
 
-  private static boolean has(RunRequest run, FaultKind fault) {
-    return run.plan().kinds().stream().anyMatch(kind -> kind.word().equals(fault.word()));
+  private static boolean plansFault(RunRequest run, FaultKind fault) {
+    return run.plan().kinds().stream().anyMatch(kind -> kind.label().equals(fault.label()));
   }
 
-  private static Optional<String> isRunning(RunRequest run) {
+  private static Optional<String> alreadyRunningReason(RunRequest run) {
     return reason(
         run.scenario().cluster().kind() == ClusterKind.EXISTING,
         "an existing cluster is already running");
@@ -203,7 +206,7 @@ record OptionRule(Reason refusal, Reason warning) {
         !isInProcess
             && !(run.simulator().orElseThrow() instanceof LinuxSimulator linux
                 && linux.javaNodes().isEmpty());
-    for (SimulatorFault fault : run.scenario().world().added()) {
+    for (SimulatorFault fault : run.scenario().simulatorFaults().enabled()) {
       boolean isSupported =
           switch (fault) {
             case THREAD_STALLS, STATIC_FIELD_RACES -> hasJavaNodes;
@@ -213,7 +216,7 @@ record OptionRule(Reason refusal, Reason warning) {
           };
       if (!isSupported) {
         return Optional.of(
-            "the simulator that runs " + run.system().name() + " does not have " + fault.word());
+            "the simulator that runs " + run.system().name() + " does not have " + fault.label());
       }
     }
     return Optional.empty();

@@ -6,7 +6,7 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.process.ParentDeath;
+import dev.faultline.harness.process.ParentDeathSignal;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
@@ -30,54 +30,55 @@ final class PatchedJvmRun {
   private static final String PLAN = "plan.json";
 
   /**
-   * The file that the child JVM writes before it exits. {@link #MADE} is followed by the name of
-   * the run's directory and the reason for an unknown verdict, which the history may not record, as
-   * when a client violated its contract. {@link #REFUSED} is followed by the error and its remedy.
+   * The file that the child JVM writes before it exits. {@link #COMPLETED} is followed by the name
+   * of the run's directory and the reason for an unknown verdict, which the history may not record,
+   * as when a client violated its contract. {@link #START_FAILED} is followed by the error and its
+   * remedy.
    */
-  private static final String OUTCOME = "outcome";
+  private static final String OUTCOME_FILE = "outcome";
 
-  private static final String MADE = "made";
-  private static final String REFUSED = "refused";
+  private static final String COMPLETED = "made";
+  private static final String START_FAILED = "refused";
 
   private PatchedJvmRun() {}
 
   static RunReport execute(RunRequest request, Interruptions interruptions)
       throws EnvironmentException, IOException {
-    Path work = Files.createTempDirectory("faultline-run");
+    Path workDirectory = Files.createTempDirectory("faultline-run");
     try {
-      Files.writeString(work.resolve(SCENARIO), request.scenario().toYaml());
-      Files.writeString(work.resolve(PLAN), new PlanJson().write(request.plan()));
-      List<String> words = new ArrayList<>();
-      words.add(work.toString());
-      words.add(request.runs().toString());
-      words.addAll(request.again());
-      File output = work.resolve("output").toFile();
+      Files.writeString(workDirectory.resolve(SCENARIO), request.scenario().toYaml());
+      Files.writeString(workDirectory.resolve(PLAN), new PlanJson().write(request.plan()));
+      List<String> arguments = new ArrayList<>();
+      arguments.add(workDirectory.toString());
+      arguments.add(request.runsDirectory().toString());
+      arguments.addAll(request.reproduceCommands());
+      File output = workDirectory.resolve("output").toFile();
       Process jvm =
           new ProcessBuilder(
-                  ParentDeath.endsInOrder(
+                  ParentDeathSignal.withSigterm(
                       PatchedJvm.find()
                           .orElseThrow()
-                          .command(PatchedJvmRun.class.getName(), words)))
+                          .command(PatchedJvmRun.class.getName(), arguments)))
               .redirectErrorStream(true)
               .redirectOutput(output)
               .start();
-      interruptions.elsewhere(jvm);
+      interruptions.registerChildJvm(jvm);
       int status = jvm.onExit().join().exitValue();
-      if (status != 0 || !Files.exists(work.resolve(OUTCOME))) {
+      if (status != 0 || !Files.exists(workDirectory.resolve(OUTCOME_FILE))) {
         throw new EnvironmentException(
             "the JVM that simulated the servers exited with code " + status,
             "Its output: " + Files.readString(output.toPath()).strip());
       }
-      String[] outcome = Files.readString(work.resolve(OUTCOME)).split("\n", 3);
-      if (outcome[0].equals(REFUSED)) {
+      String[] outcome = Files.readString(workDirectory.resolve(OUTCOME_FILE)).split("\n", 3);
+      if (outcome[0].equals(START_FAILED)) {
         throw new EnvironmentException(outcome[1], outcome[2]);
       }
-      RunReport report = Reanalysis.of(request.runs().resolve(outcome[1]));
-      return outcome[2].isEmpty() ? report : report.and(Verdict.unknown(outcome[2]));
+      RunReport report = Reanalysis.of(request.runsDirectory().resolve(outcome[1]));
+      return outcome[2].isEmpty() ? report : report.withVerdict(Verdict.unknown(outcome[2]));
     } catch (UserError e) {
       throw new IllegalStateException("cannot read back the scenario that this run saved", e);
     } finally {
-      FileTree.delete(work);
+      FileTree.delete(workDirectory);
     }
   }
 
@@ -86,10 +87,12 @@ final class PatchedJvmRun {
    * client may have left threads running.
    */
   @SuppressWarnings("CatchThrowable") // Even out of memory: the parent waits for an exit.
-  public static void main(String[] words) {
-    Path work = Path.of(words[0]);
+  public static void main(String[] arguments) {
+    Path workDirectory = Path.of(arguments[0]);
     try {
-      Files.writeString(work.resolve(OUTCOME), String.join("\n", make(work, words)));
+      Files.writeString(
+          workDirectory.resolve(OUTCOME_FILE),
+          String.join("\n", executeInChild(workDirectory, arguments)));
       System.exit(0);
     } catch (Throwable e) {
       e.printStackTrace();
@@ -98,26 +101,27 @@ final class PatchedJvmRun {
   }
 
   /**
-   * Executes the run described by the files in {@code work}, and returns the lines of the outcome
-   * file.
+   * Executes the run described by the files in {@code workDirectory}, and returns the lines of the
+   * outcome file.
    */
-  private static List<String> make(Path work, String[] words) throws IOException {
+  private static List<String> executeInChild(Path workDirectory, String[] arguments)
+      throws IOException {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext log) {
       log.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR); // Clients log very verbosely.
     }
-    Scenario scenario = Scenario.resolve(GivenOptions.read(work.resolve(SCENARIO)));
-    List<String> again = List.of(words).subList(2, words.length);
-    try (RunSetup prepared = RunSetup.of(scenario, Path.of(words[1]), again)) {
-      Path plan = work.resolve(PLAN);
+    Scenario scenario = Scenario.resolve(GivenOptions.read(workDirectory.resolve(SCENARIO)));
+    List<String> reproduceCommands = List.of(arguments).subList(2, arguments.length);
+    try (RunSetup prepared = RunSetup.of(scenario, Path.of(arguments[1]), reproduceCommands)) {
+      Path plan = workDirectory.resolve(PLAN);
       RunRequest request =
           prepared.request().with(new PlanJson().read(Files.readString(plan), plan.toString()));
       RunReport report = new Run(request, RunListener.SILENT).execute();
       return List.of(
-          MADE,
+          COMPLETED,
           String.valueOf(report.directory().path().getFileName()),
           report.verdict() instanceof Verdict.Unknown(String reason) ? reason : "");
     } catch (EnvironmentException e) {
-      return List.of(REFUSED, e.what(), e.remedy());
+      return List.of(START_FAILED, e.what(), e.remedy());
     }
   }
 }

@@ -4,7 +4,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.ContainerImage;
@@ -45,7 +45,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
 
   private static final Pattern LINE = Pattern.compile("(?:# )?(\\p{XDigit}{64})  (.+)");
   private static final Pattern PATH_LIST = Pattern.compile("[=" + File.pathSeparator + "]");
-  private static final String IMAGE = "image ";
+  private static final String IMAGE_PREFIX = "image ";
   private static final int ID_DIGITS = 12;
 
   public ProgramChecksums {
@@ -75,8 +75,8 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
             || request.scenario().system().file().isPresent()
             || request.system() instanceof EtcdSystem;
     if (isLocal && !isBundled && hasKnownCommand) {
-      commandWords(request.system(), cluster.options(), cluster)
-          .forEach(word -> files.addAll(filesIn(word)));
+      commandArguments(request.system(), cluster.options(), cluster)
+          .forEach(argument -> files.addAll(filesIn(argument)));
     } else if (isLocal) {
       // A build of the bundled server is a directory of jars.
       Stream.of(cluster.options().program(), request.scenario().upgrade().target())
@@ -89,8 +89,8 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
         .upgrade()
         .filter(unused -> isLocal && hasKnownCommand)
         .ifPresent(next ->
-            commandWords(next.system(), next.options(), cluster)
-                .forEach(word -> files.addAll(filesIn(word))));
+            commandArguments(next.system(), next.options(), cluster)
+                .forEach(argument -> files.addAll(filesIn(argument))));
     SortedMap<String, String> checksums = new TreeMap<>();
     for (Path file : files) {
       String checksum = checksum(file);
@@ -102,7 +102,8 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
       for (ContainerImage image : images) {
         Engine.connect()
             .imageId(image.reference())
-            .ifPresent(id -> checksums.put(IMAGE + image.reference(), id.replace("sha256:", "")));
+            .ifPresent(
+                id -> checksums.put(IMAGE_PREFIX + image.reference(), id.replace("sha256:", "")));
       }
     } catch (EnvironmentException | RuntimeException unused) {
       // The run reports a missing or lost engine. Its client wraps I/O errors in plain exceptions.
@@ -110,25 +111,26 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     return new ProgramChecksums(checksums);
   }
 
-  private static NavigableSet<String> commandWords(
+  private static NavigableSet<String> commandArguments(
       SystemUnderTest system, SystemOptions options, ClusterSettings cluster) {
-    NavigableSet<String> words = new TreeSet<>();
+    NavigableSet<String> arguments = new TreeSet<>();
     List<String> nodes = new ArrayList<>(cluster.nodeNames());
     for (int i = 0; i < nodes.size(); i++) {
       try {
-        words.addAll(system.process(FirstStart.nowhere(system, nodes), options).words());
+        arguments.addAll(
+            system.process(NodeProvisioning.placeholderAddresses(system, nodes), options).words());
       } catch (EnvironmentException unused) {
         // The program is missing, which starting the run reports.
       }
       Collections.rotate(nodes, -1);
     }
-    return words;
+    return arguments;
   }
 
-  /** Returns the files that {@code word} names by absolute paths, also as a Java class path. */
-  private static List<Path> filesIn(String word) {
+  /** Returns the files that {@code argument} names by absolute paths, also as a Java class path. */
+  private static List<Path> filesIn(String argument) {
     List<Path> files = new ArrayList<>();
-    for (String part : PATH_LIST.splitAsStream(word).toList()) {
+    for (String part : PATH_LIST.splitAsStream(argument).toList()) {
       try {
         Path path = Path.of(part);
         if (!path.isAbsolute() || path.startsWith("/dev") || path.startsWith("/proc")) {
@@ -178,7 +180,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
           run.checksums(),
           byFile.entrySet().stream()
               .map(entry ->
-                  (entry.getKey().startsWith(IMAGE) ? "# " : "")
+                  (entry.getKey().startsWith(IMAGE_PREFIX) ? "# " : "")
                       + entry.getValue()
                       + "  "
                       + entry.getKey()

@@ -33,7 +33,8 @@ import java.util.stream.Collectors;
 public final class Reanalysis {
 
   /** Matches a reference to a run's stored scenario file in a command line. */
-  private static final Pattern OWN_SCENARIO = Pattern.compile("/scenario\\.yaml'?( |$)");
+  private static final Pattern STORED_SCENARIO_REFERENCE =
+      Pattern.compile("/scenario\\.yaml'?( |$)");
 
   private Reanalysis() {}
 
@@ -47,19 +48,20 @@ public final class Reanalysis {
    *
    * @param plugins jars that contain the run's workload and replace the original plugins; empty to
    *     use the original ones
-   * @param remarks receives a message for anything that could not be checked again, with the reason
+   * @param warnings receives a message for anything that could not be checked again, with the
+   *     reason
    * @throws UserError if the run's scenario or plan is invalid
    * @throws IOException if the run cannot be read
    */
-  public static RunReport of(Path path, List<Path> plugins, Consumer<String> remarks)
+  public static RunReport of(Path path, List<Path> plugins, Consumer<String> warnings)
       throws IOException {
     RunDirectory directory = RunDirectory.open(path);
     Scenario scenario = scenario(directory.scenarioYaml(), plugins);
     History history = HistoryReader.read(directory.historyNdjson());
     List<CheckResult> results;
-    try (StoredGuarantee promise = StoredGuarantee.of(scenario, directory, remarks)) {
+    try (StoredRunChecker guarantee = StoredRunChecker.of(scenario, directory, warnings)) {
       results =
-          CheckerSuite.of(promise.checker(), scenario)
+          CheckerSuite.of(guarantee.checker(), scenario)
               .check(new Recording(history, directory.logs()));
     }
     Verdict verdict = CheckerSuite.verdict(results, history);
@@ -100,25 +102,27 @@ public final class Reanalysis {
         stored.overlaidWith(GivenOptions.ofOptions(Map.of(ClusterSettings.PLUGIN, jars))));
   }
 
-  private static RunFacts facts(RunDirectory directory, Scenario scenario) throws IOException {
-    Optional<RunSummary> before =
+  private static RunMetadata facts(RunDirectory directory, Scenario scenario) throws IOException {
+    Optional<RunSummary> storedSummary =
         Files.exists(directory.runJson())
             ? Optional.of(RunSummary.read(directory.runJson()))
             : Optional.empty();
-    return new RunFacts(
+    return new RunMetadata(
         scenario,
-        before.map(RunSummary::system).orElseGet(() -> systemName(scenario)),
-        before.map(RunSummary::links),
-        before.map(RunSummary::systemVersion),
+        storedSummary.map(RunSummary::system).orElseGet(() -> systemName(scenario)),
+        storedSummary.map(RunSummary::links),
+        storedSummary.map(RunSummary::systemVersion),
         new PlanSource.InFile(directory.planJson()).plan().kinds(),
-        before.map(RunSummary::faultline).orElse(Run.VERSION),
-        before
+        storedSummary.map(RunSummary::faultline).orElse(Run.VERSION),
+        storedSummary
             .map(RunSummary::started)
             .orElse(Files.getLastModifiedTime(directory.scenarioYaml()).toInstant()),
-        before.map(summary -> Duration.ofNanos(summary.durationNanos())).orElse(Duration.ZERO),
-        before.map(RunSummary::harness).orElse(new RunSummary.HarnessHealth(0, 0, 0)),
-        before.map(Reanalysis::again).orElse(List.of()),
-        before.map(RunSummary::data),
+        storedSummary
+            .map(summary -> Duration.ofNanos(summary.durationNanos()))
+            .orElse(Duration.ZERO),
+        storedSummary.map(RunSummary::harness).orElse(new RunSummary.HarnessHealth(0, 0, 0)),
+        storedSummary.map(Reanalysis::reproduceCommands).orElse(List.of()),
+        storedSummary.map(RunSummary::data),
         errorTable(directory, scenario));
   }
 
@@ -126,9 +130,10 @@ public final class Reanalysis {
    * Returns the stored commands that reproduce the run, or none if they refer to the run's own
    * files, which may have moved since.
    */
-  private static List<String> again(RunSummary before) {
-    boolean ofItsOwn = before.again().stream().anyMatch(OWN_SCENARIO.asPredicate());
-    return ofItsOwn ? List.of() : before.again();
+  private static List<String> reproduceCommands(RunSummary storedSummary) {
+    boolean refersToStoredFiles =
+        storedSummary.again().stream().anyMatch(STORED_SCENARIO_REFERENCE.asPredicate());
+    return refersToStoredFiles ? List.of() : storedSummary.again();
   }
 
   /**

@@ -48,9 +48,9 @@ final class RecoveryWait {
    * The key for probe operations. No workload uses it, so the probes need not appear in the
    * history.
    */
-  private static final String KEY = "faultline-recovery";
+  private static final String PROBE_KEY = "faultline-recovery";
 
-  private static final Operation READ = new Operation.Read(KEY);
+  private static final Operation READ = new Operation.Read(PROBE_KEY);
 
   private final Cluster cluster;
 
@@ -59,7 +59,7 @@ final class RecoveryWait {
 
   private final ClientFactory clients;
   private final ClusterWatch watch;
-  private final Duration answerWithin;
+  private final Duration probeTimeout;
   private final Operation fallback;
   private final ServiceBaseline baseline;
 
@@ -67,12 +67,12 @@ final class RecoveryWait {
   private final Set<String> probeWorksOn = new LinkedHashSet<>();
 
   /** The best service that each node has given to the workload's clients since healing. */
-  private final Map<String, ServiceLevel> sinceHealing = new LinkedHashMap<>();
+  private final Map<String, ServiceLevel> levelsSinceHealing = new LinkedHashMap<>();
 
   private long healedNanos = Long.MAX_VALUE;
-  private long written;
+  private long probeValue;
   private Set<String> damaged = ImmutableSet.of();
-  private Optional<String> doubt = Optional.empty();
+  private Optional<String> inconclusiveReason = Optional.empty();
   private List<String> notServing = List.of();
 
   /**
@@ -81,7 +81,7 @@ final class RecoveryWait {
    * @param error empty if the probe succeeded
    * @param isDefect whether the error is a bug in the client
    */
-  private record Answer(Operation probe, ServiceLevel level, String error, boolean isDefect) {}
+  private record ProbeResult(Operation probe, ServiceLevel level, String error, boolean isDefect) {}
 
   /**
    * Creates a recovery check.
@@ -93,14 +93,14 @@ final class RecoveryWait {
       Cluster cluster,
       ClientFactory clients,
       ClusterWatch watch,
-      Duration answerWithin,
+      Duration probeTimeout,
       Optional<Operation> fallback) {
     this.fallback = fallback.orElse(READ);
     this.cluster = cluster;
     this.nodes = cluster.roles().clientNodes();
     this.clients = clients;
     this.watch = watch;
-    this.answerWithin = answerWithin;
+    this.probeTimeout = probeTimeout;
     this.baseline = new ServiceBaseline(nodes.size());
   }
 
@@ -114,11 +114,11 @@ final class RecoveryWait {
     }
     Operation probe = nextProbe();
     return probe(nodes, probe)
-        .thenAccept(answers -> {
+        .thenAccept(results -> {
           ServiceLevel level = ServiceLevel.requiredBy(probe);
-          probeWorksOn.addAll(nodesWith(level, answers));
+          probeWorksOn.addAll(nodesWith(level, results));
           baseline.observe(probeWorksOn, level);
-          baseline.observe(nodesWith(ServiceLevel.RESPONDS, answers), ServiceLevel.RESPONDS);
+          baseline.observe(nodesWith(ServiceLevel.RESPONDS, results), ServiceLevel.RESPONDS);
         });
   }
 
@@ -130,7 +130,7 @@ final class RecoveryWait {
     if (healedNanos == Long.MAX_VALUE) {
       baseline.observe(finished);
     } else if (finished.invokedNanos() >= healedNanos) {
-      sinceHealing.merge(
+      levelsSinceHealing.merge(
           finished.node(),
           ServiceLevel.shownBy(finished.operation(), finished.outcome()),
           Comparators::max);
@@ -151,28 +151,28 @@ final class RecoveryWait {
   }
 
   /**
-   * Completes when the cluster has recovered, or after {@code patience} with a {@link
+   * Completes when the cluster has recovered, or after {@code timeout} with a {@link
    * TimeoutException} that describes the unmet condition.
    *
    * @param damagedNodes the nodes whose data was corrupted, which need not recover
    */
-  CompletionStage<?> await(long nowNanos, Duration patience, Set<String> damagedNodes) {
+  CompletionStage<?> await(long nowNanos, Duration timeout, Set<String> damagedNodes) {
     damaged = damagedNodes;
     healedNanos = nowNanos;
     return watch
-        .untilReady(cluster.roles().supporting(), patience, damaged)
+        .untilReady(cluster.roles().supporting(), timeout, damaged)
         .thenCompose(unused -> {
           CompletionStage<?> recovered =
               reportsStatus()
-                  ? untilCaughtUp(patience)
-                  : watch.until(this::probeAllNodes, patience, this::shortfall);
+                  ? untilCaughtUp(timeout)
+                  : watch.until(this::probeAllNodes, timeout, this::shortfall);
           return recovered;
         });
   }
 
   /** Returns why the last failed check is inconclusive, or empty if it is conclusive. */
-  Optional<String> doubt() {
-    return doubt;
+  Optional<String> inconclusiveReason() {
+    return inconclusiveReason;
   }
 
   /** Returns the nodes that served no probe in the last check. */
@@ -184,86 +184,92 @@ final class RecoveryWait {
     return nodes.stream().filter(node -> !damaged.contains(node)).toList();
   }
 
-  private CompletionStage<ClusterView> look() {
-    return watch.look().thenApply(view -> view.without(damaged));
+  private CompletionStage<ClusterView> pollStatus() {
+    return watch.pollStatus().thenApply(view -> view.without(damaged));
   }
 
-  private CompletionStage<?> untilCaughtUp(Duration patience) {
-    return look()
+  private CompletionStage<?> untilCaughtUp(Duration timeout) {
+    return pollStatus()
         .thenCompose(atHeal -> {
           long target = Math.max(atHeal.highestCommit(), 1);
           return watch.until(
-              this::look,
-              patience,
+              this::pollStatus,
+              timeout,
               view -> {
-                doubt = view.defect().map(defect -> "the status query threw " + defect);
-                return view.missing(target, undamaged(nodes));
+                inconclusiveReason =
+                    view.defect().map(defect -> "the status query threw " + defect);
+                return view.unmetCondition(target, undamaged(nodes));
               });
         })
         .thenCompose(view ->
             view.leader().orElseThrow().reportsAppliedIndex()
                     || !(usesHealthChecks() || isSupported(probeOperation()))
-                ? CompletableFuture.<Map<String, Answer>>completedFuture(null)
+                ? CompletableFuture.<Map<String, ProbeResult>>completedFuture(null)
                 : watch.until(
-                    this::probeLeader, patience, answers -> describe(failed(answers), answers)));
+                    this::probeLeader, timeout, results -> describe(failed(results), results)));
   }
 
   /**
    * Attempts a write on the leader. The leader is looked up on every attempt, because a replaced
    * leader may reject writes.
    */
-  private CompletionStage<Map<String, Answer>> probeLeader() {
-    return look()
+  private CompletionStage<Map<String, ProbeResult>> probeLeader() {
+    return pollStatus()
         .thenCompose(view ->
             probe(view.leader().map(NodeStatus::node).map(List::of).orElse(nodes), nextProbe()));
   }
 
   /** Attempts a write on every node. If enough accept it, attempts a read on the others. */
-  private CompletionStage<Map<String, Answer>> probeAllNodes() {
-    Map<String, ServiceLevel> seenByClients = new LinkedHashMap<>(sinceHealing);
+  private CompletionStage<Map<String, ProbeResult>> probeAllNodes() {
+    Map<String, ServiceLevel> seenByClients = new LinkedHashMap<>(levelsSinceHealing);
     Operation probe = nextProbe();
     return probe(nodes, probe)
         .thenCompose(first -> {
-          Map<String, Answer> answers = new LinkedHashMap<>(first);
+          Map<String, ProbeResult> results = new LinkedHashMap<>(first);
           // A probe that never worked on a node proves nothing. The workload's operations do.
           seenByClients.forEach((node, level) -> {
             if (!probeWorksOn.contains(node)) {
-              answers.computeIfPresent(node, (unused, answer) -> raise(answer, level));
+              results.computeIfPresent(
+                  node, (unused, probeResult) -> withLevelAtLeast(probeResult, level));
             }
           });
           List<String> failed = failed(first);
           if (failed.isEmpty()
               || probe.isReadOnly()
               || !isSupported(READ)
-              || lacks(ServiceLevel.WRITES, answers)) {
-            return CompletableFuture.completedFuture(answers);
+              || hasTooFewAt(ServiceLevel.WRITES, results)) {
+            return CompletableFuture.completedFuture(results);
           }
           return probe(failed, READ)
               .thenApply(reads -> {
                 reads.forEach((node, read) ->
-                    answers.merge(node, read, (old, unused) -> raise(read, old.level())));
-                return answers;
+                    results.merge(
+                        node, read, (old, unused) -> withLevelAtLeast(read, old.level())));
+                return results;
               });
         });
   }
 
-  private static Answer raise(Answer answer, ServiceLevel level) {
-    return new Answer(
-        answer.probe(), Comparators.max(answer.level(), level), answer.error(), answer.isDefect());
+  private static ProbeResult withLevelAtLeast(ProbeResult probeResult, ServiceLevel level) {
+    return new ProbeResult(
+        probeResult.probe(),
+        Comparators.max(probeResult.level(), level),
+        probeResult.error(),
+        probeResult.isDefect());
   }
 
   /** Describes the highest level of service that too few nodes give; empty if there is none. */
-  private String shortfall(Map<String, Answer> answers) {
-    notServing = undamaged(nodesWithout(ServiceLevel.READS, answers));
+  private String shortfall(Map<String, ProbeResult> results) {
+    notServing = undamaged(nodesWithout(ServiceLevel.READS, results));
     for (ServiceLevel level :
         List.of(ServiceLevel.WRITES, ServiceLevel.READS, ServiceLevel.RESPONDS)) {
-      if (lacks(level, answers)) {
-        List<String> lacking = undamaged(nodesWithout(level, answers));
+      if (hasTooFewAt(level, results)) {
+        List<String> lacking = undamaged(nodesWithout(level, results));
         List<String> regressed =
-            lacking.stream().filter(node -> baseline.gave(node, level)).toList();
-        String description = describe(regressed.isEmpty() ? lacking : regressed, answers);
+            lacking.stream().filter(node -> baseline.servedAt(node, level)).toList();
+        String description = describe(regressed.isEmpty() ? lacking : regressed, results);
         if (baseline.count(level) == 0) {
-          doubt = Optional.of("no such operation succeeded earlier in the run either");
+          inconclusiveReason = Optional.of("no such operation succeeded earlier in the run either");
         }
         return description;
       }
@@ -271,27 +277,27 @@ final class RecoveryWait {
     return "";
   }
 
-  private boolean lacks(ServiceLevel level, Map<String, Answer> answers) {
+  private boolean hasTooFewAt(ServiceLevel level, Map<String, ProbeResult> results) {
     int required = baseline.count(level);
-    int excused = (int) nodesWithout(level, answers).stream().filter(damaged::contains).count();
-    required = Math.max(Math.min(required, 1), required - excused);
+    int exempt = (int) nodesWithout(level, results).stream().filter(damaged::contains).count();
+    required = Math.max(Math.min(required, 1), required - exempt);
     if (level == ServiceLevel.WRITES) {
       boolean canProbeWrites = !probeOperation().isReadOnly();
       required = canProbeWrites ? Math.max(required, baseline.writesAttempted() ? 1 : 0) : 0;
     } else {
       required = Math.max(required, 1);
     }
-    return nodesWith(level, answers).size() < required;
+    return nodesWith(level, results).size() < required;
   }
 
   /** Describes the failed probes of {@code nodes}, and notes whether a client bug caused one. */
-  private String describe(List<String> nodes, Map<String, Answer> answers) {
-    List<Answer> failures = nodes.stream().map(answers::get).filter(Objects::nonNull).toList();
-    doubt =
+  private String describe(List<String> nodes, Map<String, ProbeResult> results) {
+    List<ProbeResult> failures = nodes.stream().map(results::get).filter(Objects::nonNull).toList();
+    inconclusiveReason =
         failures.stream()
-            .filter(Answer::isDefect)
+            .filter(ProbeResult::isDefect)
             .findFirst()
-            .map(answer -> "the client has a bug: " + answer.error());
+            .map(probeResult -> "the client has a bug: " + probeResult.error());
     return failures.isEmpty()
         ? ""
         : "no %s succeeded through %s (%s)"
@@ -301,39 +307,42 @@ final class RecoveryWait {
                 failures.getFirst().error());
   }
 
-  private static List<String> failed(Map<String, Answer> answers) {
+  private static List<String> failed(Map<String, ProbeResult> results) {
     return select(
-        answers, answer -> !answer.level().isAtLeast(ServiceLevel.requiredBy(answer.probe())));
+        results,
+        probeResult ->
+            !probeResult.level().isAtLeast(ServiceLevel.requiredBy(probeResult.probe())));
   }
 
-  private static List<String> nodesWith(ServiceLevel level, Map<String, Answer> answers) {
-    return select(answers, answer -> answer.level().isAtLeast(level));
+  private static List<String> nodesWith(ServiceLevel level, Map<String, ProbeResult> results) {
+    return select(results, probeResult -> probeResult.level().isAtLeast(level));
   }
 
-  private static List<String> nodesWithout(ServiceLevel level, Map<String, Answer> answers) {
-    return select(answers, answer -> !answer.level().isAtLeast(level));
+  private static List<String> nodesWithout(ServiceLevel level, Map<String, ProbeResult> results) {
+    return select(results, probeResult -> !probeResult.level().isAtLeast(level));
   }
 
-  private static List<String> select(Map<String, Answer> answers, Predicate<Answer> test) {
-    return List.copyOf(Maps.filterValues(answers, test::test).keySet());
+  private static List<String> select(
+      Map<String, ProbeResult> results, Predicate<ProbeResult> test) {
+    return List.copyOf(Maps.filterValues(results, test::test).keySet());
   }
 
   /** Sends {@code operation} to each of {@code nodes}, and completes with their answers. */
-  private CompletionStage<Map<String, Answer>> probe(List<String> nodes, Operation operation) {
+  private CompletionStage<Map<String, ProbeResult>> probe(List<String> nodes, Operation operation) {
     return watch
-        .ask(nodes, answerWithin, "an operation through ", node -> invoke(node, operation))
+        .queryAll(nodes, probeTimeout, "an operation through ", node -> invoke(node, operation))
         .thenApply(outcomes -> {
-          Map<String, Answer> answers = new LinkedHashMap<>();
-          outcomes.forEach((node, outcome) -> answers.put(node, answer(operation, outcome)));
-          return answers;
+          Map<String, ProbeResult> results = new LinkedHashMap<>();
+          outcomes.forEach((node, outcome) -> results.put(node, toProbeResult(operation, outcome)));
+          return results;
         });
   }
 
-  private Answer answer(Operation probe, CompletableFuture<Outcome> result) {
+  private ProbeResult toProbeResult(Operation probe, CompletableFuture<Outcome> result) {
     if (result.isCompletedExceptionally()) {
       Throwable cause = Throwables.getRootCause(result.handle((unused, error) -> error).join());
       boolean timedOut = cause instanceof TimeoutException;
-      return new Answer(
+      return new ProbeResult(
           probe,
           ServiceLevel.NONE,
           timedOut ? "no answer in time" : cause.toString(),
@@ -342,16 +351,16 @@ final class RecoveryWait {
     }
     ServiceLevel level = ServiceLevel.shownBy(probe, result.resultNow());
     return switch (result.resultNow()) {
-      case Outcome.Ok unused -> new Answer(probe, level, "", false);
+      case Outcome.Ok unused -> new ProbeResult(probe, level, "", false);
       case Outcome.Fail(OperationError error) -> failure(probe, level, error);
       case Outcome.Info(OperationError error) -> failure(probe, level, error);
     };
   }
 
-  private Answer failure(Operation probe, ServiceLevel level, OperationError error) {
+  private ProbeResult failure(Operation probe, ServiceLevel level, OperationError error) {
     return isSupported(probe) || usesHealthChecks()
-        ? new Answer(probe, level, error.message(), Defects.isDefectCode(error.code()))
-        : new Answer(probe, ServiceLevel.NONE, "nor did any operation of the workload", false);
+        ? new ProbeResult(probe, level, error.message(), Defects.isDefectCode(error.code()))
+        : new ProbeResult(probe, ServiceLevel.NONE, "nor did any operation of the workload", false);
   }
 
   private CompletionStage<Outcome> invoke(String node, Operation operation) {
@@ -362,7 +371,7 @@ final class RecoveryWait {
   }
 
   private Operation nextProbe() {
-    written++;
+    probeValue++;
     return probeOperation();
   }
 
@@ -372,9 +381,9 @@ final class RecoveryWait {
    */
   private Operation probeOperation() {
     return Stream.<Operation>of(
-            new Operation.Write(KEY, written),
-            new LogOperation.Send(KEY, written),
-            new QueueOperation.Enqueue(KEY, written))
+            new Operation.Write(PROBE_KEY, probeValue),
+            new LogOperation.Send(PROBE_KEY, probeValue),
+            new QueueOperation.Enqueue(PROBE_KEY, probeValue))
         .filter(this::isSupported)
         .findFirst()
         .orElse(fallback);

@@ -42,7 +42,7 @@ public final class ReplayCheck {
     return Optional.of(
         "%s was recorded with a different %s%s."
             .formatted(
-                ShellCommand.portable(original.path()),
+                ShellCommand.portablePath(original.path()),
                 Path.of(changed.getFirst()).getFileName(),
                 changed.size() > 1
                     ? " and " + NumberText.count(changed.size() - 1, "more file")
@@ -51,7 +51,8 @@ public final class ReplayCheck {
 
   private static Optional<String> warning(RunDirectory original, RunRequest request)
       throws IOException {
-    String confirm = ShellCommand.of(List.of("confirm", ShellCommand.portable(original.path())));
+    String confirm =
+        ShellCommand.of(List.of("confirm", ShellCommand.portablePath(original.path())));
     return changedPrograms(original, request)
         .map(changed ->
             "%s The same seed can now give another run, so VALID does not show that a bug is fixed; use '%s'"
@@ -67,10 +68,10 @@ public final class ReplayCheck {
     try {
       List<Path> candidates = new ArrayList<>();
       if (scenarioFile != null) {
-        candidates.add(RunDirectory.follow(scenarioFile.resolveSibling("")));
+        candidates.add(RunDirectory.resolvePointer(scenarioFile.resolveSibling("")));
       }
-      if (Files.isDirectory(request.runs())) {
-        MoreFiles.listFiles(request.runs()).stream()
+      if (Files.isDirectory(request.runsDirectory())) {
+        MoreFiles.listFiles(request.runsDirectory()).stream()
             .sorted(Comparator.reverseOrder())
             .limit(MAX_RUNS)
             .sorted()

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaComparison {
 
-  private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(500);
+  private static final Duration ROUND_INTERVAL = Duration.ofMillis(500);
 
   /** Enough for lagging nodes to catch up, and for the last leases of a workload to expire. */
   private static final int MAX_ROUNDS = 12;
@@ -49,16 +49,17 @@ final class ReplicaComparison {
   private static final int DIGEST_LENGTH = 16;
 
   /** The result of one read. */
-  private record Copy(String position, boolean isRevision, SortedMap<String, String> contents) {
+  private record ReplicaState(
+      String position, boolean isRevision, SortedMap<String, String> contents) {
 
-    static Copy of(Json contents, Json.Obj meta) {
+    static ReplicaState of(Json contents, Json.Obj meta) {
       SortedMap<String, String> texts = new TreeMap<>();
       if (contents instanceof Json.Obj(Map<String, Json> members)) {
         members.keySet().forEach(key -> texts.put(key, Members.text(contents, key)));
       }
       return meta.members().get(ReadReplica.REVISION) instanceof Json.Int(long revision)
-          ? new Copy(Long.toString(revision), true, texts)
-          : new Copy(Members.text(meta, ReadReplica.POSITION), false, texts);
+          ? new ReplicaState(Long.toString(revision), true, texts)
+          : new ReplicaState(Members.text(meta, ReadReplica.POSITION), false, texts);
     }
 
     Sample sample(String node) {
@@ -82,7 +83,7 @@ final class ReplicaComparison {
   private final List<String> nodes;
 
   private final List<List<Sample>> rounds = new ArrayList<>();
-  private final Map<String, Copy> latest = new LinkedHashMap<>();
+  private final Map<String, ReplicaState> latest = new LinkedHashMap<>();
   private boolean hasRevisions;
   private Optional<String> failure = Optional.empty();
 
@@ -135,17 +136,17 @@ final class ReplicaComparison {
       return locate(conflict.get())
           .thenApply(found -> new ReplicaReport(hasRevisions, rounds, Optional.of(found), failure));
     }
-    if (report.agreeing() == nodes.size() || rounds.size() == MAX_ROUNDS) {
+    if (report.largestAgreeingGroup() == nodes.size() || rounds.size() == MAX_ROUNDS) {
       return CompletableFuture.completedFuture(report);
     }
     CompletableFuture<@Nullable Void> paused = new CompletableFuture<>();
-    scheduler.after(BETWEEN_ROUNDS.toNanos(), () -> paused.complete(null));
+    scheduler.after(ROUND_INTERVAL.toNanos(), () -> paused.complete(null));
     return paused.thenCompose(unused -> compare());
   }
 
   private CompletionStage<Divergence> locate(Conflict conflict) {
-    Copy deviant = Objects.requireNonNull(latest.get(conflict.deviant().node()));
-    Copy reference = Objects.requireNonNull(latest.get(conflict.reference().node()));
+    ReplicaState deviant = Objects.requireNonNull(latest.get(conflict.outlier().node()));
+    ReplicaState reference = Objects.requireNonNull(latest.get(conflict.reference().node()));
     Divergence newest = divergence(0, deviant, reference);
     if (!hasRevisions) {
       return CompletableFuture.completedFuture(newest);
@@ -169,21 +170,22 @@ final class ReplicaComparison {
           new Divergence(found.revision(), isEqualAtLow, found.keys(), found.examples()));
     }
     long middle = (low + high) / 2;
-    return read(conflict.deviant().node(), middle)
+    return read(conflict.outlier().node(), middle)
         .thenCompose(deviant ->
             read(conflict.reference().node(), middle)
                 .thenCompose(reference -> {
                   if (deviant.isEmpty() || reference.isEmpty()) {
                     return bisect(conflict, middle, false, high, found);
                   }
-                  Divergence there = divergence(middle, deviant.get(), reference.get());
-                  return there.keys() == 0
+                  Divergence atMiddle = divergence(middle, deviant.get(), reference.get());
+                  return atMiddle.keys() == 0
                       ? bisect(conflict, middle, true, high, found)
-                      : bisect(conflict, low, isEqualAtLow, middle, there);
+                      : bisect(conflict, low, isEqualAtLow, middle, atMiddle);
                 }));
   }
 
-  private static Divergence divergence(long revision, Copy deviant, Copy reference) {
+  private static Divergence divergence(
+      long revision, ReplicaState deviant, ReplicaState reference) {
     List<String> keys =
         new TreeSet<>(Sets.union(deviant.contents().keySet(), reference.contents().keySet()))
             .stream()
@@ -196,20 +198,21 @@ final class ReplicaComparison {
         keys.size(),
         keys.stream()
             .limit(MAX_EXAMPLES)
-            .map(key -> new Difference(key, shown(deviant, key), shown(reference, key)))
+            .map(key ->
+                new Difference(key, displayValue(deviant, key), displayValue(reference, key)))
             .toList());
   }
 
-  private static String shown(Copy copy, String key) {
+  private static String displayValue(ReplicaState copy, String key) {
     return Ascii.truncate(copy.contents().getOrDefault(key, "absent"), MAX_VALUE_LENGTH, "…");
   }
 
   /** Reads {@code node} through a new client. The result is empty if that fails for any reason. */
-  private CompletionStage<Optional<Copy>> read(String node, long revision) {
+  private CompletionStage<Optional<ReplicaState>> read(String node, long revision) {
     if (isStopped.getAsBoolean()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    return TimedCall.within(
+    return TimedCall.withTimeout(
             scheduler,
             timeout,
             "reading a replica",
@@ -222,10 +225,10 @@ final class ReplicaComparison {
                             .whenComplete((unused, unused2) -> client.close())))
         .handle((outcome, error) -> {
           if (outcome instanceof Outcome.Ok(Json contents, Json.Obj meta) && meta != null) {
-            return Optional.of(Copy.of(contents, meta));
+            return Optional.of(ReplicaState.of(contents, meta));
           }
           if (failure.isEmpty() && revision == ReadReplica.NEWEST) {
-            String reason = error == null ? reason(outcome) : StageFailure.words(error);
+            String reason = error == null ? reason(outcome) : StageFailure.message(error);
             failure =
                 Optional.of(
                     node + " could not be read: " + Ascii.truncate(reason, MAX_VALUE_LENGTH, "…"));

@@ -22,7 +22,7 @@ final class RestartSetup {
 
   private final SetupRunner runner;
   private final List<SetupStep> steps;
-  private final Duration patience;
+  private final Duration timeout;
 
   /** The setup that follows the latest restart of each node. */
   private final Map<String, CompletableFuture<Optional<String>>> pending = new LinkedHashMap<>();
@@ -39,16 +39,16 @@ final class RestartSetup {
             .flatMap(stage -> stage.setup().stream())
             .filter(step -> step.runsAfterRestart() || request.scenario().faults().wipeOnRestart())
             .toList(),
-        request.scenario().recovery(),
+        request.scenario().recoveryTimeout(),
         runner);
   }
 
   /**
-   * Prepares to repeat {@code steps}, each time after waiting up to {@code patience} for the node.
+   * Prepares to repeat {@code steps}, each time after waiting up to {@code timeout} for the node.
    */
-  RestartSetup(List<SetupStep> steps, Duration patience, SetupRunner runner) {
+  RestartSetup(List<SetupStep> steps, Duration timeout, SetupRunner runner) {
     this.steps = steps;
-    this.patience = patience;
+    this.timeout = timeout;
     this.runner = runner;
   }
 
@@ -59,36 +59,37 @@ final class RestartSetup {
 
   /** Starts the setup of {@code node}, in place of one that is still running. */
   void restarted(String node) {
-    List<SetupStep> ofNode = steps.stream().filter(step -> step.nodes().contains(node)).toList();
-    if (!ofNode.isEmpty()) {
+    List<SetupStep> nodeSteps = steps.stream().filter(step -> step.nodes().contains(node)).toList();
+    if (!nodeSteps.isEmpty()) {
       CompletableFuture<Optional<String>> result = new CompletableFuture<>();
       Optional.ofNullable(pending.put(node, result))
           .ifPresent(old -> old.complete(Optional.empty()));
-      runner.scheduler().post(() -> run(node, ofNode, result));
+      runner.scheduler().post(() -> run(node, nodeSteps, result));
     }
   }
 
-  private void run(String node, List<SetupStep> left, CompletableFuture<Optional<String>> result) {
-    if (left.isEmpty() || result.isDone() || runner.watch().isAbandoned()) {
+  private void run(
+      String node, List<SetupStep> remaining, CompletableFuture<Optional<String>> result) {
+    if (remaining.isEmpty() || result.isDone() || runner.watch().isAbandoned()) {
       result.complete(Optional.empty());
       return;
     }
     boolean beganAfterHealing = isHealed;
     var unused =
         runner
-            .untilUp(List.of(node), patience)
-            .thenCompose(up -> runner.run(left.getFirst(), node, result::isDone))
+            .untilUp(List.of(node), timeout)
+            .thenCompose(up -> runner.run(remaining.getFirst(), node, result::isDone))
             .whenComplete((done, failure) -> {
               if (failure == null) {
-                run(node, left.subList(1, left.size()), result);
+                run(node, remaining.subList(1, remaining.size()), result);
               } else if (!beganAfterHealing) {
-                runner.scheduler().after(RETRY_DELAY.toNanos(), () -> run(node, left, result));
+                runner.scheduler().after(RETRY_DELAY.toNanos(), () -> run(node, remaining, result));
               } else {
                 // A node that does not come up at all is left to the recovery check.
                 result.complete(
                     Optional.of(StageFailure.cause(failure))
                         .filter(StagedStart.StageException.class::isInstance)
-                        .map(StageFailure::words));
+                        .map(StageFailure::message));
               }
             });
   }
@@ -99,10 +100,11 @@ final class RestartSetup {
    */
   CompletionStage<Optional<String>> finish() {
     isHealed = true;
-    CompletionStage<Optional<String>> first = CompletableFuture.completedFuture(Optional.empty());
+    CompletionStage<Optional<String>> firstFailure =
+        CompletableFuture.completedFuture(Optional.empty());
     for (CompletableFuture<Optional<String>> result : pending.values()) {
-      first = first.thenCombine(result, (earlier, later) -> earlier.or(() -> later));
+      firstFailure = firstFailure.thenCombine(result, (earlier, later) -> earlier.or(() -> later));
     }
-    return first.whenComplete((failure, unused) -> isHealed = false);
+    return firstFailure.whenComplete((failure, unused) -> isHealed = false);
   }
 }

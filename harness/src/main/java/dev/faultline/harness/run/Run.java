@@ -10,7 +10,7 @@ import dev.faultline.harness.interpreter.HistoryRecorder;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.compare.MetricsCollector;
-import dev.faultline.results.compare.RunFigure;
+import dev.faultline.results.compare.RunMetric;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class Run {
   private final RunListener listener;
   private final Interruptions interruptions = new Interruptions();
   private final @Nullable MetricsCollector metrics;
-  private Function<History, Map<RunFigure, Double>> figures = unused -> Map.of();
+  private Function<History, Map<RunMetric, Double>> performanceMetrics = unused -> Map.of();
 
   public Run(RunRequest request, RunListener listener) {
     this(request, listener, null);
@@ -71,7 +71,7 @@ public final class Run {
 
     RunFiles files = new RunFiles(request, listener);
     if (!isSimulated()) {
-      files.sweep();
+      files.sweepOrphans();
     }
     RunStore store = new RunStore(request, listener);
     RunDirectory directory = store.directory();
@@ -92,7 +92,7 @@ public final class Run {
           new RunExecutor(request, listener, interruptions, metrics, Optional.empty())
               .execute(environment, () -> openHistory(directory), recording)
               .orElseThrow();
-      figures = environment::figures;
+      performanceMetrics = environment::performanceMetrics;
       SitesFile.write(directory, environment.callSites());
     } catch (EnvironmentException e) {
       data.copyTo(directory, listener); // The configuration files may explain a failed start.
@@ -103,7 +103,7 @@ public final class Run {
     }
     RunReport report = store.store(run, data, interruptions.isInterrupted());
     if (!chaosWarnings.isEmpty()) {
-      report = report.with("chaos", String.join("; ", chaosWarnings));
+      report = report.withWarning("chaos", String.join("; ", chaosWarnings));
       report.store();
     }
     return report;
@@ -115,8 +115,8 @@ public final class Run {
    *
    * @param history the history that this run recorded
    */
-  public Map<RunFigure, Double> figures(History history) {
-    return figures.apply(history);
+  public Map<RunMetric, Double> performanceMetrics(History history) {
+    return performanceMetrics.apply(history);
   }
 
   private boolean isSimulated() {
@@ -125,7 +125,7 @@ public final class Run {
 
   private Recorder openHistory(RunDirectory directory) throws IOException {
     HistoryRecorder history =
-        HistoryRecorder.create(directory.historyNdjson(), interruptions::loseHistory);
+        HistoryRecorder.create(directory.historyNdjson(), interruptions::abortOnHistoryError);
     directory.makeLatest();
     return history;
   }

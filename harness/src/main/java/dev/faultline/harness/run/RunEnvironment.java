@@ -10,7 +10,7 @@ import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.results.RunSummary.HarnessHealth;
-import dev.faultline.results.compare.RunFigure;
+import dev.faultline.results.compare.RunMetric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -56,7 +56,7 @@ interface RunEnvironment extends AutoCloseable {
   InstantSource wallClock();
 
   /** Records a remark that helps to find out what the harness was doing if it is killed. */
-  default void note(String remark) {}
+  default void recordInLedger(String message) {}
 
   /**
    * Creates a cluster without starting its nodes. Called once for each attempt to start the
@@ -82,7 +82,7 @@ interface RunEnvironment extends AutoCloseable {
    * the run continues in order to report it. Otherwise the exit only means that the cluster failed
    * to start.
    */
-  default boolean provesSomething(NodeExit early) {
+  default boolean isEvidenceOfBug(NodeExit startupExit) {
     return false;
   }
 
@@ -93,21 +93,21 @@ interface RunEnvironment extends AutoCloseable {
    * Returns the load average per processor; 0 in virtual time, where tasks do not compete for
    * processors.
    */
-  default double tasksPerProcessor() {
+  default double loadPerProcessor() {
     return 0;
   }
 
   /** Returns troubleshooting advice for a cluster that does not become ready. */
-  String hint();
+  String startupAdvice();
 
   /** Called when the cluster is ready, just before the clients start. */
-  void begins() throws IOException;
+  void beforeClientsStart() throws IOException;
 
   /** Called just before all faults are healed. */
-  default void heals() {}
+  default void beforeHealing() {}
 
   /** Called after the final reads, just before the clients and the cluster are shut down. */
-  default void ends() {}
+  default void beforeShutdown() {}
 
   /** Returns the harness's own scheduling delays and GC pauses since the clients started. */
   default HarnessHealth health() {
@@ -118,7 +118,7 @@ interface RunEnvironment extends AutoCloseable {
    * Returns the performance metrics of the run that recorded {@code history}; empty unless time is
    * virtual.
    */
-  default Map<RunFigure, Double> figures(History history) {
+  default Map<RunMetric, Double> performanceMetrics(History history) {
     return Map.of();
   }
 

@@ -26,19 +26,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes and checks a run. Every command gets its verdicts from here; {@link Run}, {@link
- * SimulatedRun} and {@link KeptRun} differ only in what they store.
+ * SimulatedRun} and {@link StorableRun} differ only in what they store.
  *
- * @param end abandons the check when it completes; empty if every run is to be checked
+ * @param cancellation abandons the check when it completes; empty if every run is to be checked
  */
 record RunExecutor(
     RunRequest request,
     RunListener listener,
     Interruptions interruptions,
     @Nullable MetricsCollector metrics,
-    Optional<CompletableFuture<?>> end) {
+    Optional<CompletableFuture<?>> cancellation) {
 
   /** On an overloaded machine, a fault counts only if the system served this recently. */
-  private static final Duration SERVED_WITHIN = Duration.ofSeconds(5);
+  private static final Duration RECENT_SERVICE_WINDOW = Duration.ofSeconds(5);
 
   /** Supplies the history and the logs, once the cluster has stopped. */
   interface RecordingSource {
@@ -60,7 +60,7 @@ record RunExecutor(
       cluster =
           environment.awaitUnlessAbandoned(
               new ClusterPhase(request, environment, recorder, listener, interruptions, metrics)
-                  .carryOut());
+                  .execute());
     } finally {
       listener.ended();
     }
@@ -78,7 +78,7 @@ record RunExecutor(
 
   private Optional<List<CheckResult>> check(Recording recording) {
     Checker checker = request.workload().checker();
-    if (end.isEmpty()) {
+    if (cancellation.isEmpty()) {
       return Optional.of(CheckerSuite.of(checker, request.scenario()).check(recording));
     }
     // A hunt already executes one run per core, so more threads would only add overhead.
@@ -90,13 +90,14 @@ record RunExecutor(
         CompletableFuture.supplyAsync(
             () -> checkers.check(recording),
             task -> Thread.ofPlatform().daemon().name("checking").start(task));
-    CompletableFuture.anyOf(results, end.get()).join();
+    CompletableFuture.anyOf(results, cancellation.get()).join();
     return results.isDone() ? Optional.of(results.join()) : Optional.empty();
   }
 
   private Verdict verdict(List<CheckResult> results, History history, ClusterPhase.Result cluster) {
     Verdict verdict =
-        CheckerSuite.verdict(results, history, cluster.clientDefects(), interruptions.loss());
+        CheckerSuite.verdict(
+            results, history, cluster.clientDefects(), interruptions.infrastructureFailure());
     // Test commands may take any time, so a period without a success means nothing.
     return cluster.health().overloaded() && !request.workload().needs().isEmpty()
         ? verdict.and(servedDuringFaults(history))
@@ -113,7 +114,7 @@ record RunExecutor(
     }
     Map<String, Boolean> served = new LinkedHashMap<>();
     for (FaultWindow fault : FaultWindows.of(history).windows()) {
-      Long next = successes.ceiling(fault.startNanos() - SERVED_WITHIN.toNanos());
+      Long next = successes.ceiling(fault.startNanos() - RECENT_SERVICE_WINDOW.toNanos());
       served.merge(
           fault.fault(),
           next != null && (!fault.isStopped() || next <= fault.stopNanos()),

@@ -18,7 +18,7 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.results.RunDirectory;
-import dev.faultline.results.RunSummary.KeptData;
+import dev.faultline.results.RunSummary.RetainedData;
 import dev.faultline.results.text.FullDisk;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -37,20 +37,20 @@ import java.util.function.Function;
 /** Manages the files of a run: ledgers, the run directory, and the nodes' data. */
 record RunFiles(RunRequest request, RunListener listener) {
 
-  void sweep() throws EnvironmentException {
+  void sweepOrphans() throws EnvironmentException {
     try {
-      List<String> ended =
+      List<String> cleanedUp =
           new OrphanSweeper(
                   RunLedger.directory(),
                   List.of(
                       new ProcessSweeper(),
                       new DiskSweeper(),
                       new DockerSweeper(),
-                      new KeySweeper(RunFiles::ask),
+                      new KeySweeper(RunFiles::withSystem),
                       new FaultSweeper()))
               .sweep();
-      if (!ended.isEmpty()) {
-        listener.phase("cleaned up after a killed run: " + String.join(", ", ended));
+      if (!cleanedUp.isEmpty()) {
+        listener.phase("cleaned up after a killed run: " + String.join(", ", cleanedUp));
       }
     } catch (IOException e) {
       throw new EnvironmentException(
@@ -60,25 +60,26 @@ record RunFiles(RunRequest request, RunListener listener) {
     }
   }
 
-  private static <T> T ask(KeySweeper.SystemSource source, Function<SystemUnderTest, T> action) {
+  private static <T> T withSystem(
+      KeySweeper.SystemSource source, Function<SystemUnderTest, T> action) {
     String plugins = String.join(",", source.plugins().stream().map(Path::toString).toList());
     GivenOptions options =
         GivenOptions.ofOptions(
             ImmutableMap.of(
                 ClusterSettings.SYSTEM, source.system(), ClusterSettings.PLUGIN, plugins));
-    return RunSetup.ask(Scenario.resolve(options), action);
+    return RunSetup.querySystem(Scenario.resolve(options), action);
   }
 
   /** Creates the run directory and stores the resolved scenario and the fault plan in it. */
   RunDirectory createDirectory(Instant started) throws EnvironmentException {
     try {
       RunDirectory directory =
-          RunDirectory.prepare(request.runs(), request.scenario().name(), started);
+          RunDirectory.prepare(request.runsDirectory(), request.scenario().name(), started);
       Files.writeString(directory.scenarioYaml(), request.scenario().toYaml());
       Files.writeString(directory.planJson(), new PlanJson().write(request.plan()));
       return directory;
     } catch (IOException e) {
-      throw new NotKeptException("run", request.runs(), e);
+      throw new OutputDirectoryException("run", request.runsDirectory(), e);
     }
   }
 
@@ -88,8 +89,8 @@ record RunFiles(RunRequest request, RunListener listener) {
    */
   private static String id(RunDirectory directory) {
     String name = String.valueOf(directory.path().getFileName());
-    String plain = name.replaceAll("[^A-Za-z0-9._-]+", "-");
-    return plain.equals(name) ? name : plain + "-" + Integer.toHexString(name.hashCode());
+    String sanitized = name.replaceAll("[^A-Za-z0-9._-]+", "-");
+    return sanitized.equals(name) ? name : sanitized + "-" + Integer.toHexString(name.hashCode());
   }
 
   static RunLedger openLedger(RunDirectory directory) throws EnvironmentException {
@@ -97,7 +98,7 @@ record RunFiles(RunRequest request, RunListener listener) {
       return RunLedger.open(RunLedger.directory(), id(directory));
     } catch (IOException e) {
       throw new EnvironmentException(
-          FullDisk.named("cannot write the ledger of resources to clean up: " + e),
+          FullDisk.withDiagnosis("cannot write the ledger of resources to clean up: " + e),
           "Make %s writable, or set FAULTLINE_STATE to another directory."
               .formatted(RunLedger.directory()),
           e);
@@ -113,7 +114,7 @@ record RunFiles(RunRequest request, RunListener listener) {
   }
 
   /** Trims the nodes' data to the default size limit. Returns empty if that fails. */
-  Optional<KeptData> trimData(RunDirectory directory) {
+  Optional<RetainedData> trimData(RunDirectory directory) {
     try {
       return Optional.of(new NodeData(data(directory)).trim());
     } catch (IOException e) {
@@ -137,18 +138,18 @@ record RunFiles(RunRequest request, RunListener listener) {
   /**
    * The data that the nodes of a finished run left on disk.
    *
-   * @param mostBytes the maximum number of bytes kept per node
+   * @param maxBytes the maximum number of bytes kept per node
    */
-  record NodeData(Path directory, long mostBytes) {
+  record NodeData(Path directory, long maxBytes) {
 
     /** The default limit, which is many times what a node writes in a one-minute run. */
-    private static final long STANDARD_BYTES = 8_000_000;
+    private static final long DEFAULT_MAX_BYTES = 8_000_000;
 
     /** The minimum size of a file that is worth scanning for preallocated, unwritten blocks. */
-    private static final long WORTH_BYTES = 1 << 16;
+    private static final long MIN_SPARSE_SCAN_BYTES = 1 << 16;
 
     NodeData(Path directory) {
-      this(directory, STANDARD_BYTES);
+      this(directory, DEFAULT_MAX_BYTES);
     }
 
     /**
@@ -156,7 +157,7 @@ record RunFiles(RunRequest request, RunListener listener) {
      *
      * @param bytes the number of bytes in blocks that are not all zeros
      */
-    private record Sized(Path path, FileTime changed, long bytes) {}
+    private record DataFile(Path path, FileTime modified, long bytes) {}
 
     /**
      * Deletes files until each node's data fits the limit. The most recently modified files are
@@ -164,58 +165,59 @@ record RunFiles(RunRequest request, RunListener listener) {
      * in etcd's log, does not count and is released by making the file sparse, which does not
      * change its content.
      */
-    KeptData trim() throws IOException {
-      long kept = 0;
-      long leftOut = 0;
+    RetainedData trim() throws IOException {
+      long retainedBytes = 0;
+      long deletedBytes = 0;
       for (Path node :
           Files.isDirectory(directory) ? MoreFiles.listFiles(directory) : List.<Path>of()) {
-        long ofNode = 0;
-        for (Sized file : latestFirst(node)) {
-          if (ofNode + file.bytes() <= mostBytes) {
-            ofNode += file.bytes();
+        long nodeBytes = 0;
+        for (DataFile file : latestFirst(node)) {
+          if (nodeBytes + file.bytes() <= maxBytes) {
+            nodeBytes += file.bytes();
             makeSparse(file);
           } else {
             Files.delete(file.path());
-            leftOut += file.bytes();
+            deletedBytes += file.bytes();
           }
         }
-        kept += ofNode;
+        retainedBytes += nodeBytes;
       }
-      return new KeptData(kept, leftOut);
+      return new RetainedData(retainedBytes, deletedBytes);
     }
 
-    private static List<Sized> latestFirst(Path node) throws IOException {
-      List<Sized> files = new ArrayList<>();
+    private static List<DataFile> latestFirst(Path node) throws IOException {
+      List<DataFile> files = new ArrayList<>();
       try {
         for (Path path : MoreFiles.fileTraverser().breadthFirst(node)) {
           if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-            files.add(new Sized(path, Files.getLastModifiedTime(path), writtenBytes(path)));
+            files.add(new DataFile(path, Files.getLastModifiedTime(path), writtenBytes(path)));
           }
         }
       } catch (DirectoryIteratorException e) {
         throw e.getCause(); // Some container directories are readable only by the container's user.
       }
-      files.sort(Comparator.comparing(Sized::changed).reversed().thenComparingLong(Sized::bytes));
+      files.sort(
+          Comparator.comparing(DataFile::modified).reversed().thenComparingLong(DataFile::bytes));
       return files;
     }
 
     private static long writtenBytes(Path path) throws IOException {
       long size = Files.size(path);
-      return size < WORTH_BYTES ? size : SparseFiles.writtenBytes(path);
+      return size < MIN_SPARSE_SCAN_BYTES ? size : SparseFiles.writtenBytes(path);
     }
 
     /**
      * Replaces a mostly unwritten {@code file} with a sparse copy. Truncating would not be enough,
      * because some systems preallocate one large file and write at scattered offsets.
      */
-    private static void makeSparse(Sized file) throws IOException {
+    private static void makeSparse(DataFile file) throws IOException {
       long size = Files.size(file.path());
       if (file.bytes() >= size / 2) {
         return;
       }
       Path copy = file.path().resolveSibling(file.path().getFileName() + ".sparse");
       SparseFiles.copy(file.path(), copy);
-      Files.setLastModifiedTime(copy, file.changed());
+      Files.setLastModifiedTime(copy, file.modified());
       Files.move(copy, file.path(), StandardCopyOption.REPLACE_EXISTING);
     }
   }

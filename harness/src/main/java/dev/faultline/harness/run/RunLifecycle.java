@@ -52,26 +52,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunLifecycle {
 
-  private static final Duration PROGRESS_EVERY = Duration.ofMillis(250);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(250);
 
   /**
    * The maximum wait for the first successful operation. Faults normally start only after it,
    * because breaking a system that never worked proves nothing.
    */
-  private static final Duration FIRST_SUCCESS_WITHIN = Duration.ofSeconds(10);
+  private static final Duration FIRST_SUCCESS_TIMEOUT = Duration.ofSeconds(10);
 
   /** The share of the planned operations that real nodes must serve before the first fault. */
-  private static final double WARM_UP_SHARE = 0.025;
+  private static final double WARM_UP_FRACTION = 0.025;
 
   private static final int MAX_WARM_UP_OPERATIONS = 100;
 
-  private static final Duration POLL_FOR_SUCCESS_EVERY = Duration.ofMillis(50);
+  private static final Duration SUCCESS_POLL_INTERVAL = Duration.ofMillis(50);
 
   /** How long the clients continue after the cluster has recovered. */
   private static final Duration LOAD_AFTER_RECOVERY = Duration.ofSeconds(1);
 
-  private static final Duration HEAL_WITHIN = Duration.ofSeconds(60);
-  private static final Duration FINAL_WITHIN = Duration.ofSeconds(60);
+  private static final Duration HEAL_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration FINAL_PHASE_TIMEOUT = Duration.ofSeconds(60);
 
   private static final int UNKNOWN_EXIT_CODE = -1;
 
@@ -79,7 +79,7 @@ final class RunLifecycle {
    * How long to wait for the cluster to report an exit and its cause, before recording the exit
    * that the nemesis observed.
    */
-  private static final Duration EXIT_REPORTED_WITHIN = Duration.ofSeconds(2);
+  private static final Duration EXIT_REPORT_DELAY = Duration.ofSeconds(2);
 
   private final RunRequest request;
   private final Scheduler scheduler;
@@ -90,7 +90,7 @@ final class RunLifecycle {
   private final ClusterWatch watch;
   private final RecoveryWait recovery;
   private final ClientLoad load;
-  private final ClientFactory patientClients;
+  private final ClientFactory longTimeoutClients;
   private final FaultReporter faults;
   private final PlanRunner nemesis;
   private final FillerWrites filler;
@@ -103,7 +103,7 @@ final class RunLifecycle {
   private final Set<String> exited = new LinkedHashSet<>();
 
   /** The nodes that have exited after their data was damaged. */
-  private final Set<String> refusingDamage = new LinkedHashSet<>();
+  private final Set<String> exitedOnCorruption = new LinkedHashSet<>();
 
   private final Map<EventType, Long> completions = new EnumMap<>(EventType.class);
 
@@ -116,7 +116,7 @@ final class RunLifecycle {
   private long mainStartNanos;
   private long healStartNanos;
   private boolean inMainPhase;
-  private boolean over;
+  private boolean isFinished;
 
   RunLifecycle(
       RunRequest request,
@@ -124,11 +124,11 @@ final class RunLifecycle {
       ManagedCluster cluster,
       CustomFaults customFaults,
       ClientFactory clients,
-      ClientFactory patientClients,
+      ClientFactory longTimeoutClients,
       Recorder recorder,
       RunEnvironment environment,
       RunListener listener,
-      List<CommandRunner> places) {
+      List<CommandRunner> commandRunners) {
     this.request = request;
     this.scheduler = scheduler;
     this.cluster = cluster;
@@ -141,13 +141,13 @@ final class RunLifecycle {
             }
           }
           // A node that refuses its rollback very late may still be restarting.
-          if (!over || !event.isNemesis()) {
+          if (!isFinished || !event.isNemesis()) {
             recorder.record(event);
           }
         };
     this.environment = environment;
     this.listener = listener;
-    this.patientClients = patientClients;
+    this.longTimeoutClients = longTimeoutClients;
     this.watch = new ClusterWatch(scheduler, cluster);
     this.recovery =
         new RecoveryWait(
@@ -160,9 +160,9 @@ final class RunLifecycle {
         new FaultReporter(
             scheduler,
             this.recorder,
-            environment::note,
+            environment::recordInLedger,
             this::announce,
-            new Faults(),
+            new FaultListener(),
             cluster.roles());
     this.nemesis =
         new PlanRunner(
@@ -180,7 +180,7 @@ final class RunLifecycle {
             cluster.roles().clientNodes(),
             scheduler,
             clients,
-            patientClients,
+            longTimeoutClients,
             this.recorder,
             finished -> {
               recovery.observe(finished);
@@ -207,7 +207,7 @@ final class RunLifecycle {
     this.commands =
         CommandsWorkload.NAME.equals(request.workload().name())
             ? new CommandLoad(
-                places,
+                commandRunners,
                 scheduler,
                 request.scenario().seed().fork("commands").random(),
                 this.recorder,
@@ -216,7 +216,7 @@ final class RunLifecycle {
             : null;
   }
 
-  private final class Faults implements FaultReporter.Listener {
+  private final class FaultListener implements FaultReporter.Listener {
 
     @Override
     public void injecting() {
@@ -225,7 +225,7 @@ final class RunLifecycle {
 
     @Override
     public void nodeExited(String node) {
-      foundExited(node);
+      onExitObserved(node);
     }
 
     @Override
@@ -246,7 +246,7 @@ final class RunLifecycle {
    * Executes all phases of the run. The cluster must be ready. The returned stage completes on the
    * scheduler, with descriptions of any violations of the client contract.
    */
-  CompletionStage<List<String>> lead() {
+  CompletionStage<List<String>> run() {
     return CompletableFuture.completedFuture(null)
         .thenComposeAsync(unused -> mainPhase(), scheduler::post)
         .thenCompose(unused -> awaitRestarts())
@@ -260,25 +260,25 @@ final class RunLifecycle {
         .thenApply(unused -> load.clientDefects());
   }
 
-  void stop(String why) {
-    scheduler.post(() -> stopNow(why));
+  void stop(String reason) {
+    scheduler.post(() -> stopNow(reason));
   }
 
-  private void stopNow(String why) {
-    if (!stopped && !over) {
+  private void stopNow(String reason) {
+    if (!stopped && !isFinished) {
       stopped = true;
-      recorder.record(NemesisEvents.stopped(scheduler.nowNanos(), why));
+      recorder.record(NemesisEvents.stopped(scheduler.nowNanos(), reason));
       var unused = load.end();
       if (commands != null) {
         commands.stop();
       }
-      watch.abandon(why);
+      watch.abandon(reason);
       stopping.complete(true);
     }
   }
 
   void nodeExited(NodeExit exit) {
-    scheduler.post(() -> noteExit(exit));
+    scheduler.post(() -> recordExit(exit));
   }
 
   /**
@@ -286,7 +286,7 @@ final class RunLifecycle {
    * change the run that a seed produces.
    */
   void powerFailed(List<String> nodes) {
-    if (!over) {
+    if (!isFinished) {
       recorder.record(NemesisEvents.powerFailed(scheduler.nowNanos(), nodes));
       nodes.forEach(this::restarting);
     }
@@ -303,37 +303,37 @@ final class RunLifecycle {
    * therefore recorded only after a delay, and only if the run has not been stopped by then for a
    * reason of its own.
    */
-  private void foundExited(String node) {
+  private void onExitObserved(String node) {
     scheduler.after(
-        EXIT_REPORTED_WITHIN.toNanos(),
+        EXIT_REPORT_DELAY.toNanos(),
         () -> {
           if (!stopped) {
-            noteExit(new NodeExit(node, UNKNOWN_EXIT_CODE));
+            recordExit(new NodeExit(node, UNKNOWN_EXIT_CODE));
           }
         });
   }
 
-  private void noteExit(NodeExit exit) {
-    if (over || exited.contains(exit.node())) {
+  private void recordExit(NodeExit exit) {
+    if (isFinished || exited.contains(exit.node())) {
       return;
     }
     // An invariant of the simulator holds even on damaged data.
-    if (exit.about().equals(About.NOTHING) && nemesis.restarts().exited(exit.node())) {
-      noteRefusal(exit);
+    if (exit.about().equals(About.NOTHING) && nemesis.restarts().handleExit(exit.node())) {
+      recordAllowedExit(exit);
       return;
     }
     exited.add(exit.node());
     announce("node " + exit.node() + " exited unexpectedly with code " + exit.exitCode());
     // After a failure of Faultline or the machine, an exit is no evidence against the system.
-    faults.failedRemoval().ifPresent(why -> stopNow(exit.node() + " exited after " + why));
+    faults.failedRemoval().ifPresent(reason -> stopNow(exit.node() + " exited after " + reason));
     if (!stopped) {
       recorder.record(NemesisEvents.exited(scheduler.nowNanos(), exit));
     }
   }
 
-  private void noteRefusal(NodeExit exit) {
-    boolean isDamaged = nemesis.restarts().damaged().contains(exit.node());
-    if (isDamaged && !refusingDamage.add(exit.node())) {
+  private void recordAllowedExit(NodeExit exit) {
+    boolean isDamaged = nemesis.restarts().damagedNodes().contains(exit.node());
+    if (isDamaged && !exitedOnCorruption.add(exit.node())) {
       return;
     }
     setup.cancel(exit.node());
@@ -349,9 +349,9 @@ final class RunLifecycle {
     inMainPhase = true;
     listener.phase("running the workload");
     recorder.record(
-        NemesisEvents.main(
+        NemesisEvents.mainPhase(
             mainStartNanos,
-            request.plan().requiredKinds().stream().map(kind -> kind.word()).toList(),
+            request.plan().requiredKinds().stream().map(kind -> kind.label()).toList(),
             commands == null ? request.scenario().load().rate() : 0));
     if (cluster.capabilities().contains(Capability.LEADER)) {
       watch.watchLeader(
@@ -365,7 +365,7 @@ final class RunLifecycle {
       return CompletableFuture.completedFuture(null);
     }
     if (commands != null) {
-      return commands.work(
+      return commands.runMainPhase(
           request.scenario().startTimeout(),
           request.scenario().load().duration(),
           () -> {
@@ -374,30 +374,31 @@ final class RunLifecycle {
     }
     CompletableFuture<?> clients =
         load.begin().toCompletableFuture(); // Completes if the run is stopped.
-    CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
-    startFaultsAfterSuccess(scheduler.nowNanos() + FIRST_SUCCESS_WITHIN.toNanos(), clients, over);
-    return CompletableFuture.anyOf(clients, over);
+    CompletableFuture<@Nullable Void> durationElapsed = new CompletableFuture<>();
+    startFaultsAfterSuccess(
+        scheduler.nowNanos() + FIRST_SUCCESS_TIMEOUT.toNanos(), clients, durationElapsed);
+    return CompletableFuture.anyOf(clients, durationElapsed);
   }
 
   private void startFaultsAfterSuccess(
-      long deadlineNanos, Future<?> clients, CompletableFuture<@Nullable Void> over) {
+      long deadlineNanos, Future<?> clients, CompletableFuture<@Nullable Void> durationElapsed) {
     if (clients.isDone()) {
       return;
     }
     if (!completions.containsKey(EventType.OK) && scheduler.nowNanos() < deadlineNanos) {
       scheduler.after(
-          POLL_FOR_SUCCESS_EVERY.toNanos(),
-          () -> startFaultsAfterSuccess(deadlineNanos, clients, over));
+          SUCCESS_POLL_INTERVAL.toNanos(),
+          () -> startFaultsAfterSuccess(deadlineNanos, clients, durationElapsed));
       return;
     }
     Duration duration = request.scenario().load().duration();
     nemesis.postponeWhile(
-        () -> servesOnlyReads() || isWarmingUp(), Comparators.min(FIRST_SUCCESS_WITHIN, duration));
+        () -> servesOnlyReads() || isWarmingUp(), Comparators.min(FIRST_SUCCESS_TIMEOUT, duration));
     var unused = nemesis.begin();
     if (request.plan().waitsForWrites()) {
       filler.start();
     }
-    nemesis.schedule(duration, () -> over.complete(null));
+    nemesis.schedule(duration, () -> durationElapsed.complete(null));
   }
 
   /**
@@ -425,12 +426,12 @@ final class RunLifecycle {
         && succeeded
             < Math.min(
                 MAX_WARM_UP_OPERATIONS,
-                WARM_UP_SHARE * planned.rate() * planned.duration().toSeconds());
+                WARM_UP_FRACTION * planned.rate() * planned.duration().toSeconds());
   }
 
   /** Prolongs the main phase until every node that is due has had its turn in an upgrade. */
   private CompletionStage<?> awaitRestarts() {
-    CompletableFuture<?> idle = nemesis.restarts().idle().toCompletableFuture();
+    CompletableFuture<?> idle = nemesis.restarts().whenIdle().toCompletableFuture();
     if (!idle.isDone() && request.upgrade().isPresent()) {
       nemesis.repeatFaults(request.scenario().load().duration());
     }
@@ -443,15 +444,15 @@ final class RunLifecycle {
     listener.phase("healing all faults");
     healStartNanos = scheduler.nowNanos();
     recorder.record(NemesisEvents.phase(healStartNanos, Phase.HEAL));
-    environment.heals();
-    return TimedCall.within(scheduler, HEAL_WITHIN, "healing", nemesis::healAll)
+    environment.beforeHealing();
+    return TimedCall.withTimeout(scheduler, HEAL_TIMEOUT, "healing", nemesis::healAll)
         .handle((failures, failure) -> {
-          List<String> left =
+          List<String> problems =
               failure == null ? failures : List.of(String.valueOf(failure.getMessage()));
-          left.forEach(this::announce);
+          problems.forEach(this::announce);
           if (failure != null || !nemesis.failedActions().isEmpty()) {
             // The system is not to blame if it cannot recover from a fault that is still active.
-            stopNow("not everything could be healed: " + left.getFirst());
+            stopNow("not everything could be healed: " + problems.getFirst());
           }
           return null;
         });
@@ -469,27 +470,34 @@ final class RunLifecycle {
       return CompletableFuture.completedFuture(null);
     }
     listener.phase("waiting for recovery");
-    LatenessMeter lateness = new LatenessMeter(scheduler);
+    SchedulingDelayMeter delayMeter = new SchedulingDelayMeter(scheduler);
     return recovery
-        .await(scheduler.nowNanos(), request.scenario().recovery(), nemesis.restarts().damaged())
+        .await(
+            scheduler.nowNanos(),
+            request.scenario().recoveryTimeout(),
+            nemesis.restarts().damagedNodes())
         .handle((unused, failure) -> {
           long now = scheduler.nowNanos();
-          long lateNanos = lateness.end();
+          long schedulingDelayNanos = delayMeter.stop();
           if (failure == null) {
             recovered = true;
             // Healing waits for restarted nodes to respond, which is part of the recovery.
             recorder.record(
                 NemesisEvents.recovered(now, now - healStartNanos, recovery.notServing()));
           } else if (!stopped) {
-            String missing = StageFailure.words(failure);
-            Optional<String> doubt =
+            String unmetCondition = StageFailure.message(failure);
+            Optional<String> inconclusiveReason =
                 StageFailure.cause(failure) instanceof TimeoutException
-                    ? faults.failedAction().or(recovery::doubt)
+                    ? faults.failedAction().or(recovery::inconclusiveReason)
                     : Optional.of("the recovery check threw " + StageFailure.cause(failure));
             recorder.record(
                 NemesisEvents.unrecovered(
-                    now, missing, doubt, lateNanos, environment.tasksPerProcessor()));
-            announce("the cluster did not recover: " + missing);
+                    now,
+                    unmetCondition,
+                    inconclusiveReason,
+                    schedulingDelayNanos,
+                    environment.loadPerProcessor()));
+            announce("the cluster did not recover: " + unmetCondition);
           }
           return null;
         });
@@ -505,7 +513,7 @@ final class RunLifecycle {
         .thenCompose(unused ->
             commands == null || stopped
                 ? CompletableFuture.completedFuture(null)
-                : commands.end(request.scenario().recovery()));
+                : commands.end(request.scenario().recoveryTimeout()));
   }
 
   /**
@@ -516,17 +524,23 @@ final class RunLifecycle {
     if (stopped) {
       return CompletableFuture.completedFuture(null);
     }
-    String what = commands == null ? "final reads" : "last test commands";
-    listener.phase(commands == null ? "final reads through every node" : what);
+    String phaseName = commands == null ? "final reads" : "last test commands";
+    listener.phase(commands == null ? "final reads through every node" : phaseName);
     recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "final"));
-    Scheduler.Timer giveUp =
+    Scheduler.Timer timeoutTimer =
         scheduler.after(
-            FINAL_WITHIN.toNanos(),
-            () -> stopNow("the " + what + " took longer than " + FINAL_WITHIN.toSeconds() + " s"));
+            FINAL_PHASE_TIMEOUT.toNanos(),
+            () ->
+                stopNow(
+                    "the "
+                        + phaseName
+                        + " took longer than "
+                        + FINAL_PHASE_TIMEOUT.toSeconds()
+                        + " s"));
     return (commands == null
-            ? load.look(Sets.union(exited, refusingDamage), recovered)
-            : commands.conclude())
-        .thenRun(giveUp::cancel);
+            ? load.runFinalReads(Sets.union(exited, exitedOnCorruption), recovered)
+            : commands.runFinalCommands())
+        .thenRun(timeoutTimer::cancel);
   }
 
   /**
@@ -537,16 +551,16 @@ final class RunLifecycle {
     Scenario scenario = request.scenario();
     if (stopped
         || !recovered
-        || !patientClients.supports().contains(ReadReplica.class)
+        || !longTimeoutClients.supports().contains(ReadReplica.class)
         || scenario.cluster().kind() == ClusterKind.EXISTING) {
       return CompletableFuture.completedFuture(null);
     }
     List<String> nodes =
         cluster.roles().clientNodes().stream()
-            .filter(node -> !exited.contains(node) && !refusingDamage.contains(node))
+            .filter(node -> !exited.contains(node) && !exitedOnCorruption.contains(node))
             .toList();
     return new ReplicaComparison(
-            scheduler, patientClients, nodes, ClientLoad.patience(scenario), () -> stopped)
+            scheduler, longTimeoutClients, nodes, ClientLoad.longTimeout(scenario), () -> stopped)
         .compare()
         .thenAccept(report ->
             recorder.record(
@@ -558,9 +572,9 @@ final class RunLifecycle {
     if (!stopped) {
       recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "end"));
     } // A stopped run did not wait for recovery, and its history must not suggest that it did.
-    over = true;
+    isFinished = true;
     watch.abandon("the run is over");
-    environment.ends();
+    environment.beforeShutdown();
     return load.close();
   }
 
@@ -574,8 +588,8 @@ final class RunLifecycle {
     return leader.node() + " is leader" + (watch.lacksTerms() ? "" : " in term " + leader.term());
   }
 
-  private void announce(String what) {
-    listener.event(Duration.ofNanos(scheduler.nowNanos() - mainStartNanos), what);
+  private void announce(String message) {
+    listener.event(Duration.ofNanos(scheduler.nowNanos() - mainStartNanos), message);
   }
 
   private void showProgress() {
@@ -583,15 +597,15 @@ final class RunLifecycle {
       return;
     }
     listener.progress(
-        new RunListener.Standing(
+        new RunListener.Progress(
             Duration.ofNanos(scheduler.nowNanos() - mainStartNanos),
             request.scenario().load().duration(),
             new OutcomeCounts(
                 completions.getOrDefault(EventType.OK, 0L),
                 completions.getOrDefault(EventType.FAIL, 0L),
                 completions.getOrDefault(EventType.INFO, 0L)),
-            faults.active(),
+            faults.describeActive(),
             watch.leader().map(this::describe).orElse("no known leader")));
-    scheduler.after(PROGRESS_EVERY.toNanos(), this::showProgress);
+    scheduler.after(PROGRESS_INTERVAL.toNanos(), this::showProgress);
   }
 }

@@ -18,13 +18,13 @@ public interface RunListener {
   default void started(Path directory) {}
 
   /** Called when a new phase begins, such as {@code starting 5 nodes}. */
-  default void phase(String what) {}
+  default void phase(String description) {}
 
   /** Called for an event that users should see, such as the start of a fault or a leader change. */
-  default void event(Duration sinceStart, String what) {}
+  default void event(Duration sinceStart, String description) {}
 
   /** Called a few times per second with the current status of the run. */
-  default void progress(Standing standing) {}
+  default void progress(Progress progress) {}
 
   default void ended() {}
 
@@ -37,7 +37,7 @@ public interface RunListener {
    * @param activeFaults the active faults, for display; empty if there are none
    * @param leader the most recently observed leader and its term, for display
    */
-  record Standing(
+  record Progress(
       Duration sinceStart,
       Duration planned,
       OutcomeCounts operations,

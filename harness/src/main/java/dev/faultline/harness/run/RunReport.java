@@ -12,7 +12,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.nemeses.fault.FaultKind;
-import dev.faultline.results.CyclePictures;
+import dev.faultline.results.CycleDiagrams;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FaultAvailability;
 import dev.faultline.results.FinishedRun;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * killed can be reported like any other.
  */
 public record RunReport(
-    RunFacts about,
+    RunMetadata metadata,
     RunDirectory directory,
     History history,
     List<CheckResult> results,
@@ -59,19 +59,19 @@ public record RunReport(
     int leaders = LeaderTimeline.of(nemesis).terms().size();
     return new RunSummary(
         RunSummary.VERSION,
-        about.scenario().name(),
-        about.scenario().seed().toString(),
-        about.faultline(),
-        about.started(),
-        about.took().toNanos(),
-        about.system(),
-        about.systemVersion().orElse(null),
-        about.scenario().cluster().kind().word(),
-        about.links().orElse(null),
-        about.scenario().cluster().options().deviation().orElse(null),
-        about.scenario().cluster().nodeNames(),
-        about.scenario().workload(),
-        Stream.concat(about.faults().stream().map(FaultKind::word), othersIn(nemesis))
+        metadata.scenario().name(),
+        metadata.scenario().seed().toString(),
+        metadata.faultlineVersion(),
+        metadata.started(),
+        metadata.elapsed().toNanos(),
+        metadata.system(),
+        metadata.systemVersion().orElse(null),
+        metadata.scenario().cluster().kind().label(),
+        metadata.linkBackend().orElse(null),
+        metadata.scenario().cluster().options().deviation().orElse(null),
+        metadata.scenario().cluster().nodeNames(),
+        metadata.scenario().workload(),
+        Stream.concat(metadata.faults().stream().map(FaultKind::label), externalFaultKinds(nemesis))
             .distinct()
             .toList(),
         verdict.word(),
@@ -81,19 +81,21 @@ public record RunReport(
         history.keyCount() - 1,
         leaders == 0 ? null : leaders - 1,
         recoveryNanos(nemesis),
-        about.health(),
-        about.again().isEmpty() ? List.of(again()) : about.again(),
-        ShellCommand.of(List.of("analyze", ShellCommand.portable(directory.path()))),
+        metadata.health(),
+        metadata.reproduceCommands().isEmpty()
+            ? List.of(reproduceCommand())
+            : metadata.reproduceCommands(),
+        ShellCommand.of(List.of("analyze", ShellCommand.portablePath(directory.path()))),
         FaultAvailability.of(Availability.of(history, nemesis)),
         NemesisEvents.clockIn(history).orElse(null),
-        about.data().orElse(null));
+        metadata.data().orElse(null));
   }
 
   /** Returns the kinds of the faults that an external chaos tool injected. */
-  private Stream<String> othersIn(FaultWindows nemesis) {
+  private Stream<String> externalFaultKinds(FaultWindows nemesis) {
     return nemesis.windows().stream()
         .filter(fault ->
-            !Members.text(history.value(fault.startEvent()), FaultWindows.TOLD_BY).isEmpty())
+            !Members.text(history.value(fault.startEvent()), FaultWindows.REPORTED_BY).isEmpty())
         .map(FaultWindow::fault);
   }
 
@@ -101,14 +103,14 @@ public record RunReport(
    * Returns a command that reproduces the run from its stored scenario and plan, which are complete
    * regardless of where they came from.
    */
-  private String again() {
-    List<String> words =
-        new ArrayList<>(List.of("run", "-f", ShellCommand.portable(directory.scenarioYaml())));
-    if (about.scenario().faults().plan().isPresent()) {
-      words.add("--plan");
-      words.add(ShellCommand.portable(directory.planJson()));
+  private String reproduceCommand() {
+    List<String> arguments =
+        new ArrayList<>(List.of("run", "-f", ShellCommand.portablePath(directory.scenarioYaml())));
+    if (metadata.scenario().faults().plan().isPresent()) {
+      arguments.add("--plan");
+      arguments.add(ShellCommand.portablePath(directory.planJson()));
     }
-    return ShellCommand.of(words);
+    return ShellCommand.of(arguments);
   }
 
   private static @Nullable Long recoveryNanos(FaultWindows nemesis) {
@@ -133,28 +135,28 @@ public record RunReport(
   }
 
   /**
-   * Returns a copy of this report whose verdict is combined with {@code more}, a verdict that the
-   * history alone does not yield.
+   * Returns a copy of this report whose verdict is combined with {@code additional}, a verdict that
+   * the history alone does not yield.
    */
-  RunReport and(Verdict more) {
-    ExitCode worst = ExitCode.worst(List.of(exitCode, ExitCode.of(more)));
-    return new RunReport(about, directory, history, results, verdict.and(more), worst);
+  RunReport withVerdict(Verdict additional) {
+    ExitCode worst = ExitCode.worst(List.of(exitCode, ExitCode.of(additional)));
+    return new RunReport(metadata, directory, history, results, verdict.and(additional), worst);
   }
 
   /** Returns a copy of this report with an added warning, which does not affect the verdict. */
-  public RunReport with(String source, String remark) {
+  public RunReport withWarning(String source, String warning) {
     List<CheckResult> all = new ArrayList<>(results);
     all.add(
         Math.min(1, all.size()), // The workload's checker must stay first.
         new CheckResult(
             source,
             Verdict.valid(),
-            remark,
-            List.of(new Finding(Finding.Severity.WARNING, remark, null, List.of(), List.of())),
+            warning,
+            List.of(new Finding(Finding.Severity.WARNING, warning, null, List.of(), List.of())),
             new Json.Obj(Map.of()),
             0,
             0));
-    return new RunReport(about, directory, history, all, verdict, exitCode);
+    return new RunReport(metadata, directory, history, all, verdict, exitCode);
   }
 
   public FinishedRun finished() {
@@ -168,18 +170,18 @@ public record RunReport(
   public void store() throws IOException {
     FinishedRun run = finished();
     run.summary().write(directory.runJson());
-    RunResults.of(results, about.errorTable())
+    RunResults.of(results, metadata.errorTable())
         .with(VersionTimeline.of(FaultWindows.of(history)))
         .write(directory.resultsJson());
     Files.writeString(directory.junitXml(), JunitXml.render(run));
     Files.writeString(directory.summaryMarkdown(), run.markdown());
     RunPage.write(directory.reportHtml(), run);
-    CyclePictures.replace(directory.cycles(), results);
+    CycleDiagrams.replace(directory.cycles(), results);
   }
 
   /** Returns the rules by which the etcd client distinguishes definite from indefinite errors. */
   static List<ErrorRow> etcdErrors() {
-    return ErrorTable.etcd().rows().stream()
+    return ErrorTable.etcd().rules().stream()
         .map(rule ->
             new ErrorRow(
                 rule.status(),
@@ -187,7 +189,7 @@ public record RunReport(
                 rule.unsentOnly(),
                 rule.code(),
                 rule.definite(),
-                rule.why()))
+                rule.reason()))
         .toList();
   }
 }

@@ -1,9 +1,9 @@
 package dev.faultline.harness.run;
 
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.compose.ComposedSystem;
 import dev.faultline.harness.compose.RestartPolicy;
@@ -39,8 +39,8 @@ import java.util.stream.Stream;
  * @param faults the custom faults that the system and plugins provide
  * @param links the backend that injects network faults
  * @param upgrade the version to which the plan upgrades nodes
- * @param runs the parent directory of run directories
- * @param again the commands that reproduce this run, best first
+ * @param runsDirectory the parent directory of run directories
+ * @param reproduceCommands the commands that reproduce this run, best first
  * @param certificates the TLS certificates of the nodes and clients, if TLS is enabled; {@code
  *     system} is already configured with them
  * @param keepData whether to keep the nodes' data even if the run is valid
@@ -55,15 +55,15 @@ public record RunRequest(
     Workload workload,
     FaultPlan plan,
     Optional<Upgrade> upgrade,
-    Path runs,
-    List<String> again,
+    Path runsDirectory,
+    List<String> reproduceCommands,
     Optional<RunCertificates> certificates,
     boolean keepData,
     NodeWatch watch) {
 
   public RunRequest {
     faults = List.copyOf(faults);
-    again = List.copyOf(again);
+    reproduceCommands = List.copyOf(reproduceCommands);
   }
 
   /** Returns whether the run requires a JVM with patched JDK classes, and this JVM is not one. */
@@ -105,13 +105,13 @@ public record RunRequest(
         .toList();
   }
 
-  private BreakableCluster breakable() {
-    return new BreakableCluster(scenario, system, simulator, faults, Optional.empty());
+  private FaultSetup faultSetup() {
+    return new FaultSetup(scenario, system, simulator, faults, Optional.empty());
   }
 
   /** Returns the faults that the cluster would support with the link backend {@code other}. */
   public SupportedFaults supportedFaults(LinkBackend other) {
-    return breakable().supported(other);
+    return faultSetup().supported(other);
   }
 
   /**
@@ -122,7 +122,7 @@ public record RunRequest(
   CustomFaults customFaults(Scheduler loop, ManagedCluster cluster, Consumer<String> ledger) {
     return faults.isEmpty()
         ? CustomFaults.NONE
-        : new ClusterFaults(loop, cluster, breakable().platform(), system, faults, ledger);
+        : new ClusterFaults(loop, cluster, faultSetup().platform(), system, faults, ledger);
   }
 
   /** Returns what the plan's faults may do to a node before they restart it. */
@@ -133,7 +133,9 @@ public record RunRequest(
     for (String node : plan.nodesOf(StandardFault.CORRUPT)) {
       configuration.addAll(
           system
-              .files(FirstStart.nowhere(system, nodes, node), scenario.cluster().options())
+              .files(
+                  NodeProvisioning.placeholderAddresses(system, nodes, node),
+                  scenario.cluster().options())
               .keySet());
     }
     return new RestartSettings(
@@ -165,8 +167,8 @@ public record RunRequest(
         workload,
         otherPlan,
         upgrade,
-        runs,
-        again,
+        runsDirectory,
+        reproduceCommands,
         certificates,
         keep,
         otherWatch);

@@ -26,7 +26,7 @@ public final class RunSeries {
 
   private static final int MAX_REPLACEMENTS = 3;
 
-  private final Set<Run> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<Run> activeRuns = ConcurrentHashMap.newKeySet();
   private volatile boolean interrupted;
 
   /**
@@ -45,39 +45,39 @@ public final class RunSeries {
     Optional<Callable<Optional<T>>> next();
 
     /** Consumes the result of a run. Results arrive in the order in which the runs were started. */
-    void take(T made) throws IOException;
+    void accept(T outcome) throws IOException;
   }
 
   /**
-   * Executes the runs of {@code plan}, up to {@code atOnce} in parallel. The series ends at the
-   * first run that throws or is abandoned, and the results of later runs are discarded.
+   * Executes the runs of {@code plan}, up to {@code parallelism} in parallel. The series ends at
+   * the first run that throws or is abandoned, and the results of later runs are discarded.
    *
-   * @param ahead the maximum number of runs that have been submitted but whose results have not
-   *     been consumed
+   * @param maxPending the maximum number of runs that have been submitted but whose results have
+   *     not been consumed
    */
-  public <T> void make(int atOnce, int ahead, Plan<T> plan)
+  public <T> void executeAll(int parallelism, int maxPending, Plan<T> plan)
       throws IOException, EnvironmentException {
-    Queue<Future<Optional<T>>> begun = new ArrayDeque<>();
+    Queue<Future<Optional<T>>> pending = new ArrayDeque<>();
     try (ExecutorService threads =
         Executors.newFixedThreadPool(
-            atOnce, Thread.ofPlatform().daemon().name("run-", 1).factory())) {
+            parallelism, Thread.ofPlatform().daemon().name("run-", 1).factory())) {
       try {
-        boolean complete = true;
+        boolean noneAbandoned = true;
         while (true) {
-          while (complete && !interrupted && begun.size() < ahead) {
+          while (noneAbandoned && !interrupted && pending.size() < maxPending) {
             Optional<Callable<Optional<T>>> next = plan.next();
             if (next.isEmpty()) {
               break;
             }
-            begun.add(threads.submit(next.get()));
+            pending.add(threads.submit(next.get()));
           }
-          if (begun.isEmpty()) {
+          if (pending.isEmpty()) {
             return;
           }
-          Optional<T> made = result(begun.remove());
-          complete &= made.isPresent();
-          if (complete) {
-            plan.take(made.orElseThrow());
+          Optional<T> outcome = result(pending.remove());
+          noneAbandoned &= outcome.isPresent();
+          if (noneAbandoned) {
+            plan.accept(outcome.orElseThrow());
           }
         }
       } catch (Exception e) {
@@ -92,14 +92,14 @@ public final class RunSeries {
    * cleanly.
    */
   public RunReport execute(Run run) throws EnvironmentException, IOException {
-    underWay.add(run);
+    activeRuns.add(run);
     try {
       if (interrupted) {
         run.interrupt();
       }
       return run.execute();
     } finally {
-      underWay.remove(run);
+      activeRuns.remove(run);
     }
   }
 
@@ -109,7 +109,7 @@ public final class RunSeries {
    *
    * @param replaced how often the run has been replaced already
    */
-  public static Optional<Seed> replacement(Seed seed, ExitCode result, int replaced) {
+  public static Optional<Seed> replacementSeed(Seed seed, ExitCode result, int replaced) {
     return result == ExitCode.UNKNOWN && replaced < MAX_REPLACEMENTS
         ? Optional.of(seed.fork("replacement"))
         : Optional.empty();
@@ -118,7 +118,7 @@ public final class RunSeries {
   /** Cleanly stops the runs in progress, and prevents further runs from starting. */
   public void interrupt() {
     interrupted = true;
-    underWay.forEach(Run::interrupt);
+    activeRuns.forEach(Run::interrupt);
   }
 
   public boolean isInterrupted() {

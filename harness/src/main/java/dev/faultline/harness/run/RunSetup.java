@@ -16,7 +16,7 @@ import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.file.FaultCommands;
+import dev.faultline.harness.system.file.FaultCommandValidator;
 import dev.faultline.harness.system.machine.RunCertificates;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.NearestName;
@@ -46,9 +46,9 @@ import java.util.function.Predicate;
  * <p>It owns the class loader of the user's plugins. Close it when the run has finished and its
  * system is no longer used.
  *
- * @param remarks notes for the user about the choices made, one line each
+ * @param warnings notes for the user about the choices made, one line each
  */
-public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem system)
+public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem system)
     implements AutoCloseable {
 
   /**
@@ -58,8 +58,8 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
    * @throws UserError if the scenario refers to something that does not exist or requests something
    *     unsupported
    */
-  public static RunSetup of(Scenario scenario, Path runs, List<String> again) {
-    return of(scenario, runs, again, true, true);
+  public static RunSetup of(Scenario scenario, Path runsDirectory, List<String> reproduceCommands) {
+    return of(scenario, runsDirectory, reproduceCommands, true, true);
   }
 
   /**
@@ -74,62 +74,68 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
    * Prepares a cluster for the user's own clients. Unlike preparing a run, this does not require
    * the system's clients to support the workload.
    */
-  public static RunSetup ofCluster(Scenario scenario, Path runs, List<String> again) {
-    return of(scenario, runs, again, false, true);
+  public static RunSetup ofCluster(
+      Scenario scenario, Path runsDirectory, List<String> reproduceCommands) {
+    return of(scenario, runsDirectory, reproduceCommands, false, true);
   }
 
   private static RunSetup of(
-      Scenario named,
-      Path runs,
-      List<String> again,
-      boolean hasClientsOfOurs,
+      Scenario requested,
+      Path runsDirectory,
+      List<String> reproduceCommands,
+      boolean runsWorkload,
       boolean inspectsImages) {
-    LoadedSystem loaded = LoadedSystem.of(named);
+    LoadedSystem loaded = LoadedSystem.of(requested);
     try {
-      loaded.check(named);
-      RunSetup validated = decide(named, loaded, runs, again, hasClientsOfOurs);
-      return inspectsImages && named.provisional().isPresent()
-          ? decide(
-              named.withInspectedImages(new ServiceImages()), loaded, runs, again, hasClientsOfOurs)
+      loaded.check(requested);
+      RunSetup validated =
+          resolve(requested, loaded, runsDirectory, reproduceCommands, runsWorkload);
+      return inspectsImages && requested.provisionalOptions().isPresent()
+          ? resolve(
+              requested.withInspectedImages(new ServiceImages()),
+              loaded,
+              runsDirectory,
+              reproduceCommands,
+              runsWorkload)
           : validated;
     } catch (RuntimeException e) {
       loaded.close();
-      throw e instanceof UserError mistake ? named.placed(mistake) : e;
+      throw e instanceof UserError error ? requested.withFilePosition(error) : e;
     }
   }
 
-  private static RunSetup decide(
-      Scenario named,
+  private static RunSetup resolve(
+      Scenario requested,
       LoadedSystem loaded,
-      Path runs,
-      List<String> again,
-      boolean hasClientsOfOurs) {
-    Optional<RunCertificates> certificates = certificates(named, loaded.system());
-    SystemUnderTest system = loaded.speaking(certificates);
-    WorkloadCatalog.Chosen chosen = loaded.workloads().choose(named);
+      Path runsDirectory,
+      List<String> reproduceCommands,
+      boolean runsWorkload) {
+    Optional<RunCertificates> certificates = certificates(requested, loaded.system());
+    SystemUnderTest system = loaded.withTls(certificates);
+    WorkloadCatalog.ResolvedWorkload chosen = loaded.workloads().choose(requested);
     Scenario scenario = chosen.scenario();
-    BreakableCluster cluster = BreakableCluster.of(scenario, system, loaded, !hasClientsOfOurs);
-    LinkBackend links = cluster.links();
+    FaultSetup cluster = FaultSetup.of(scenario, system, loaded, !runsWorkload);
+    LinkBackend links = cluster.linkBackend();
     UnusedBuildError.throwIfUnused(cluster.platform(), scenario.cluster().options());
-    List<String> remarks = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
     UpgradeSetup upgrades = new UpgradeSetup(cluster);
     Optional<Upgrade> upgrade =
-        upgrades.resolve(version -> loaded.inVersion(scenario, version).speaking(certificates));
+        upgrades.resolve(version -> loaded.inVersion(scenario, version).withTls(certificates));
     // A plan file names nodes, so it cannot be checked against provisional ones.
     FaultPlan plan =
         loaded
             .plan()
-            .filter(unused -> named.provisional().isPresent())
-            .orElseGet(() -> cluster.plan(links, remarks));
+            .filter(unused -> requested.provisionalOptions().isPresent())
+            .orElseGet(() -> cluster.plan(links, warnings));
     if (upgrade.isPresent()) {
       plan = upgrades.plan(plan, upgrade.get(), cluster.supported(links));
     }
     Workload workload = workload(chosen.workload(), system);
-    checkSkippedOperations(workload, scenario.load().skipped());
-    refuseUnsteadyClocks(workload, plan.needs(scenario.cluster().nodes()));
+    checkSkippedOperations(workload, scenario.load().skippedOperations());
+    rejectClockRateFaults(workload, plan.requiredCapabilities(scenario.cluster().nodes()));
     scenario.load().commands().ifPresent(folder -> checkCommands(folder, cluster));
     ChaosSource.check(scenario);
-    checkFaultCommands(cluster, plan, runs);
+    checkFaultCommands(cluster, plan, runsDirectory);
     RunRequest request =
         new RunRequest(
             scenario,
@@ -140,28 +146,29 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
             workload,
             plan,
             upgrade,
-            runs,
-            again,
+            runsDirectory,
+            reproduceCommands,
             certificates,
             false,
             NodeWatch.NONE);
-    if (hasClientsOfOurs) {
-      LoadedSystem.refuseWhatIsMissing(request);
+    if (runsWorkload) {
+      LoadedSystem.requireSupportedOperations(request);
     }
-    return new RunSetup(request, remarks, loaded);
+    return new RunSetup(request, warnings, loaded);
   }
 
   /** Rejects a planned fault if values cannot be safely substituted into its commands. */
-  private static void checkFaultCommands(BreakableCluster cluster, FaultPlan plan, Path runs) {
+  private static void checkFaultCommands(FaultSetup cluster, FaultPlan plan, Path runsDirectory) {
     ClusterKind kind = cluster.scenario().cluster().kind();
     // Only local processes store their data in the results directory, and validation has none.
-    boolean isBelowRuns = kind == ClusterKind.PROCESS && !runs.toString().isEmpty();
-    String data = isBelowRuns ? runs.toAbsolutePath().normalize() + "/RUN/data/n1" : "/data";
+    boolean isBelowRuns = kind == ClusterKind.PROCESS && !runsDirectory.toString().isEmpty();
+    String data =
+        isBelowRuns ? runsDirectory.toAbsolutePath().normalize() + "/RUN/data/n1" : "/data";
     cluster.faults().stream()
         .filter(fault -> plan.kinds().contains(new CustomFault(fault.name())))
-        .forEach(fault -> FaultCommands.validate(fault, data));
+        .forEach(fault -> FaultCommandValidator.validate(fault, data));
     if (plan.kinds().contains(StandardFault.MEMBER)) {
-      FaultCommands.validateMembers(cluster.system(), data, kind == ClusterKind.DOCKER);
+      FaultCommandValidator.validateMembers(cluster.system(), data, kind == ClusterKind.DOCKER);
     }
   }
 
@@ -198,21 +205,21 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
     return Optional.of(RunCertificates.forSimulation());
   }
 
-  /** Loads the system named {@code system} and applies {@code question} to it. */
-  static <T> T ask(String system, Function<SystemUnderTest, T> question) {
-    return ask(
-        Scenario.resolve(GivenOptions.ofOptions(Map.of(ClusterSettings.SYSTEM, system))), question);
+  /** Loads the system named {@code system} and applies {@code query} to it. */
+  static <T> T querySystem(String system, Function<SystemUnderTest, T> query) {
+    return querySystem(
+        Scenario.resolve(GivenOptions.ofOptions(Map.of(ClusterSettings.SYSTEM, system))), query);
   }
 
-  public static <T> T ask(Scenario scenario, Function<SystemUnderTest, T> question) {
+  public static <T> T querySystem(Scenario scenario, Function<SystemUnderTest, T> query) {
     try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
-      return question.apply(loaded.system());
+      return query.apply(loaded.system());
     }
   }
 
-  public static <T> T askWorkload(Scenario scenario, Function<Workload, T> question) {
+  public static <T> T queryWorkload(Scenario scenario, Function<Workload, T> query) {
     try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
-      return question.apply(loaded.workloads().choose(scenario).workload());
+      return query.apply(loaded.workloads().choose(scenario).workload());
     }
   }
 
@@ -224,8 +231,8 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
   /** Returns the faults that the cluster of {@code scenario} supports. */
   public static SupportedFaults supportedFaults(Scenario scenario) {
     try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
-      BreakableCluster cluster = BreakableCluster.of(scenario, loaded.system(), loaded, false);
-      return cluster.supported(cluster.links());
+      FaultSetup cluster = FaultSetup.of(scenario, loaded.system(), loaded, false);
+      return cluster.supported(cluster.linkBackend());
     }
   }
 
@@ -235,15 +242,15 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
    *
    * @throws UserError if a system cannot run in the requested kind of cluster
    */
-  public static Optional<LinkBackend> commonLinks(List<Scenario> scenarios) {
+  public static Optional<LinkBackend> commonLinkBackend(List<Scenario> scenarios) {
     Scenario first = scenarios.getFirst();
     try (LoadedSystem system = LoadedSystem.of(first)) {
-      BreakableCluster cluster = BreakableCluster.of(first, system.system(), system, false);
-      List<LinkBackend> common = new ArrayList<>(cluster.possibleLinks());
+      FaultSetup cluster = FaultSetup.of(first, system.system(), system, false);
+      List<LinkBackend> common = new ArrayList<>(cluster.availableBackends());
       for (Scenario scenario : scenarios.subList(1, scenarios.size())) {
         try (LoadedSystem other = LoadedSystem.of(scenario)) {
           common.retainAll(
-              BreakableCluster.of(scenario, other.system(), other, false).possibleLinks());
+              FaultSetup.of(scenario, other.system(), other, false).availableBackends());
         }
       }
       // Compose services keep their preference: proxies see only the ports that they declare.
@@ -255,21 +262,21 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
   }
 
   /**
-   * Applies {@code question} to the simulator for the system of {@code scenario}, whichever kind of
+   * Applies {@code query} to the simulator for the system of {@code scenario}, whichever kind of
    * cluster the scenario names.
    *
    * @throws UserError if the system cannot be simulated
    */
-  public static <T> T askSimulator(Scenario scenario, Function<Simulator, T> question) {
+  public static <T> T querySimulator(Scenario scenario, Function<Simulator, T> query) {
     try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
-      return question.apply(BreakableCluster.simulator(scenario, loaded.system(), loaded));
+      return query.apply(FaultSetup.simulator(scenario, loaded.system(), loaded));
     }
   }
 
   /** Returns whether the system of {@code scenario} can be simulated, and passes {@code test}. */
   public static boolean hasSimulator(Scenario scenario, Predicate<Simulator> test) {
     try {
-      return askSimulator(scenario, test::test);
+      return querySimulator(scenario, test::test);
     } catch (UserError unused) {
       return false;
     }
@@ -277,13 +284,13 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
 
   /**
    * Returns whether the system of {@code scenario} is written for simulation. Unlike {@link
-   * #askSimulator}, this does not check whether this machine can run the system's program.
+   * #querySimulator}, this does not check whether this machine can run the system's program.
    */
   public static boolean isSimulatedInProcess(Scenario scenario) {
-    return ask(scenario, system -> SimulatorChoice.inProcess(system).isPresent());
+    return querySystem(scenario, system -> SimulatorChoice.inProcess(system).isPresent());
   }
 
-  private static void checkCommands(Path folder, BreakableCluster cluster) {
+  private static void checkCommands(Path folder, FaultSetup cluster) {
     Scenario scenario = cluster.scenario();
     if (!scenario.workload().equals(CommandsWorkload.NAME)) {
       throw new UserError(
@@ -296,8 +303,8 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
     if (!Files.isDirectory(folder)) {
       throw new UserError("commands", folder + " is not a directory");
     }
-    if (CommandFiles.in(folder).stream()
-        .noneMatch(one -> one.kind().isDriver() || one.kind() == CommandKind.ANYTIME)) {
+    if (CommandFiles.listIn(folder).stream()
+        .noneMatch(command -> command.kind().isDriver() || command.kind() == CommandKind.ANYTIME)) {
       throw new UserError(
           "commands",
           folder
@@ -321,7 +328,7 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
    * Rejects clock rate faults for a workload that relies on leases, because a correct system would
    * fail.
    */
-  private static void refuseUnsteadyClocks(Workload workload, Set<Capability> needed) {
+  private static void rejectClockRateFaults(Workload workload, Set<Capability> needed) {
     if (workload.trustsClocks() && needed.contains(Capability.CLOCK_RATE)) {
       throw new UserError(
           "faults",
@@ -337,12 +344,15 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
         throw new UserError(
             "skip-operations",
             "the workload '%s' has no operation '%s'%s"
-                .formatted(workload.name(), name, NearestName.choice(name, workload.functions())));
+                .formatted(
+                    workload.name(),
+                    name,
+                    NearestName.hintWithChoices(name, workload.functions())));
       }
     }
   }
 
-  static boolean isAskedFor(FaultKind kind, Scenario scenario) {
+  static boolean isRequested(FaultKind kind, Scenario scenario) {
     return scenario.faults().kinds().stream().anyMatch(spec -> spec.kind().equals(kind));
   }
 }

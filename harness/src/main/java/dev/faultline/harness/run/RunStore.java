@@ -41,24 +41,24 @@ final class RunStore {
    */
   RunReport store(RunRecord run, SimulatedData data, boolean isInterrupted) throws IOException {
     Verdict verdict = run.verdict();
-    Duration took = Duration.ofNanos(System.nanoTime() - startedNanos);
-    boolean keepsSome = !(verdict instanceof Verdict.Valid) && !request.keepData();
-    if (keepsSome || request.keepData()) {
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - startedNanos);
+    boolean keepsTrimmedData = !(verdict instanceof Verdict.Valid) && !request.keepData();
+    if (keepsTrimmedData || request.keepData()) {
       data.copyTo(directory, listener);
     }
-    RunFacts facts =
-        new RunFacts(
+    RunMetadata metadata =
+        new RunMetadata(
             request.scenario(),
             request.system().name(),
-            Optional.of(request.links().word()),
+            Optional.of(request.links().label()),
             run.cluster().systemVersion(),
             request.plan().kinds(),
             Run.VERSION,
             started,
-            took,
+            elapsed,
             run.cluster().health(),
-            request.again(),
-            keepsSome ? files.trimData(directory) : Optional.empty(),
+            request.reproduceCommands(),
+            keepsTrimmedData ? files.trimData(directory) : Optional.empty(),
             run.cluster().errorTable());
     ExitCode code =
         isInterrupted && !(verdict instanceof Verdict.Invalid)
@@ -66,15 +66,16 @@ final class RunStore {
             : ExitCode.of(verdict);
     RunReport report =
         DeterminismWarning.add(
-            new RunReport(facts, directory, run.history(), run.results(), verdict, code),
+            new RunReport(metadata, directory, run.history(), run.results(), verdict, code),
             run.cluster().nondeterminism());
     try {
       ProgramChecksums.of(request).write(directory);
       report.store();
     } catch (IOException e) {
       report =
-          report.and(
-              Verdict.unknown(FullDisk.named("the results cannot be written: " + e.getMessage())));
+          report.withVerdict(
+              Verdict.unknown(
+                  FullDisk.withDiagnosis("the results cannot be written: " + e.getMessage())));
     }
     if (report.verdict() instanceof Verdict.Valid && !request.keepData()) {
       files.deleteData(directory);

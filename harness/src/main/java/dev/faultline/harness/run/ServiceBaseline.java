@@ -47,7 +47,7 @@ final class ServiceBaseline {
       if (!faultsBegan) {
         nodes.add(finished.node());
       }
-      if (count == size) {
+      if (count == clusterSize) {
         return;
       }
       streaks.merge(
@@ -59,42 +59,43 @@ final class ServiceBaseline {
                   Math.max(old.lastInvokedNanos(), now.lastInvokedNanos())));
       // The first fault may come before the slowest node is ready. Later evidence is therefore
       // accepted too, if it shows that all nodes are alike.
-      int together = mostAtOnce();
-      boolean isEvidence = !faultsBegan || (together == size && size >= MIN_NODES_WITHOUT_LEADER);
-      count = Math.max(count, isEvidence ? Math.max(1, together) : 1);
+      int concurrent = maxConcurrentNodes();
+      boolean isEvidence =
+          !faultsBegan || (concurrent == clusterSize && clusterSize >= MIN_NODES_WITHOUT_LEADER);
+      count = Math.max(count, isEvidence ? Math.max(1, concurrent) : 1);
     }
 
-    private int mostAtOnce() {
-      int most = 0;
+    private int maxConcurrentNodes() {
+      int max = 0;
       for (Streak latest : streaks.values()) {
-        int together = 0;
+        int concurrent = 0;
         for (Streak other : streaks.values()) {
-          together += other.covers(latest.firstCompletedNanos()) ? 1 : 0;
+          concurrent += other.covers(latest.firstCompletedNanos()) ? 1 : 0;
         }
-        most = Math.max(most, together);
+        max = Math.max(max, concurrent);
       }
-      return most;
+      return max;
     }
   }
 
-  private final int size;
+  private final int clusterSize;
   private final Map<ServiceLevel, Evidence> evidence = new EnumMap<>(ServiceLevel.class);
   private boolean faultsBegan;
   private boolean writesAttempted;
 
-  /** Creates an empty baseline for a cluster of {@code size} nodes. */
-  ServiceBaseline(int size) {
-    this.size = size;
+  /** Creates an empty baseline for a cluster of {@code clusterSize} nodes. */
+  ServiceBaseline(int clusterSize) {
+    this.clusterSize = clusterSize;
   }
 
-  private Evidence of(ServiceLevel level) {
+  private Evidence evidenceFor(ServiceLevel level) {
     return evidence.computeIfAbsent(level, unused -> new Evidence());
   }
 
   /** Records that {@code nodes} all gave {@code level} in one round of probes. */
   void observe(Collection<String> nodes, ServiceLevel level) {
-    of(level).nodes.addAll(nodes);
-    of(level).count = Math.max(of(level).count, nodes.size());
+    evidenceFor(level).nodes.addAll(nodes);
+    evidenceFor(level).count = Math.max(evidenceFor(level).count, nodes.size());
   }
 
   void observe(FinishedOperation finished) {
@@ -102,10 +103,10 @@ final class ServiceBaseline {
     writesAttempted |= attempted == ServiceLevel.WRITES;
     boolean succeeded = finished.outcome() instanceof Outcome.Ok;
     if (succeeded || !finished.wasServed()) { // A failed comparison says nothing about writes.
-      of(attempted).add(finished, succeeded);
+      evidenceFor(attempted).add(finished, succeeded);
     }
     ServiceLevel shown = ServiceLevel.shownBy(finished.operation(), finished.outcome());
-    of(ServiceLevel.RESPONDS).add(finished, shown != ServiceLevel.NONE);
+    evidenceFor(ServiceLevel.RESPONDS).add(finished, shown != ServiceLevel.NONE);
   }
 
   void faultsBegin() {
@@ -122,7 +123,7 @@ final class ServiceBaseline {
   }
 
   /** Returns whether {@code node} gave {@code level} or a higher one before the first fault. */
-  boolean gave(String node, ServiceLevel level) {
+  boolean servedAt(String node, ServiceLevel level) {
     return evidence.entrySet().stream()
         .anyMatch(
             entry -> entry.getKey().isAtLeast(level) && entry.getValue().nodes.contains(node));

@@ -33,14 +33,14 @@ record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWatch wat
   private static final Duration MAX_DELAY = Duration.ofSeconds(4);
 
   /** The time that killing a command may take. */
-  private static final Duration GRACE = Duration.ofSeconds(6);
+  private static final Duration KILL_GRACE_PERIOD = Duration.ofSeconds(6);
 
   private static final int OUTPUT_LINES_SHOWN = 5;
 
   /** Returns the longest time that {@code step} can take for all of its nodes. */
-  static Duration longest(SetupStep step) {
+  static Duration maxDuration(SetupStep step) {
     return step.timeout()
-        .plus(GRACE)
+        .plus(KILL_GRACE_PERIOD)
         .plus(MAX_DELAY)
         .multipliedBy((long) step.attempts() * step.nodes().size());
   }
@@ -50,14 +50,14 @@ record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWatch wat
    * because a server may be unhealthy until it has been set up. They must respond twice in a row,
    * because many servers open their port a moment before they accept requests.
    */
-  CompletionStage<?> untilUp(List<String> nodes, Duration patience) {
+  CompletionStage<?> untilUp(List<String> nodes, Duration timeout) {
     if (nodes.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     Deque<String> previous = new ArrayDeque<>(List.of("it has not been checked yet"));
     return watch.until(
-        () -> watch.unhealthy(nodes, SetupRunner::isDown),
-        patience,
+        () -> watch.describeUnhealthy(nodes, SetupRunner::isDown),
+        timeout,
         down -> {
           String before = previous.remove();
           previous.add(down);
@@ -66,7 +66,7 @@ record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWatch wat
   }
 
   private static boolean isDown(Throwable failure) {
-    return StageFailure.isSilence(failure)
+    return StageFailure.isTimeout(failure)
         || Throwables.getCausalChain(failure).stream()
             .anyMatch(
                 cause -> cause instanceof SocketException || cause instanceof HttpTimeoutException);
@@ -86,17 +86,17 @@ record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWatch wat
       return CompletableFuture.failedFuture(
           new CancellationException("the step is no longer needed"));
     }
-    return once(step, node)
+    return runOnce(step, node)
         .exceptionallyCompose(failure -> {
           boolean timedOut = isTimeout(failure);
           if (timedOut || number == step.attempts()) {
-            String how =
+            String failureText =
                 timedOut
                     ? "did not finish within its timeout of " + HumanDuration.format(step.timeout())
                     : (number == 1 ? "failed: " : "failed " + number + " times: ")
-                        + StageFailure.words(failure);
+                        + StageFailure.message(failure);
             throw new StagedStart.StageException(
-                "%s: the setup step for %s %s".formatted(step.where(), node, how),
+                "%s: the setup step for %s %s".formatted(step.where(), node, failureText),
                 List.of(node),
                 false);
           }
@@ -117,24 +117,24 @@ record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWatch wat
     return elapsed;
   }
 
-  private CompletableFuture<Boolean> once(SetupStep step, String name) {
-    return TimedCall.within(
-            scheduler, step.timeout(), "finding " + name, () -> cluster.faulted(name))
+  private CompletableFuture<Boolean> runOnce(SetupStep step, String name) {
+    return TimedCall.withTimeout(
+            scheduler, step.timeout(), "finding " + name, () -> cluster.faultTarget(name))
         .thenCompose(node ->
             switch (step.action()) {
               case SetupStep.Command command ->
-                  TimedCall.within(
+                  TimedCall.withTimeout(
                       scheduler,
-                      step.timeout().plus(GRACE),
+                      step.timeout().plus(KILL_GRACE_PERIOD),
                       "setup",
                       () -> run(command, node, step.timeout()));
               case SetupStep.Request request ->
-                  TimedCall.within(
+                  TimedCall.withTimeout(
                       scheduler,
                       step.timeout(),
                       "setup",
                       () ->
-                          cluster.carryOut(() -> {
+                          cluster.runBlocking(() -> {
                             request.send(node, step.timeout());
                             return true;
                           }));

@@ -37,7 +37,7 @@ record SetupWait(
         .blocking()
         .call(() -> {
           SetupSignal signal = system.setupSignal(servicesWithCommands(cluster));
-          if (signal != SetupSignal.UNLIKELY && !isReported(cluster.assertions())) {
+          if (signal != SetupSignal.UNLIKELY && !awaitReport(cluster.assertions())) {
             timedOut(signal);
           }
           return signal;
@@ -55,13 +55,13 @@ record SetupWait(
   }
 
   /** Blocks until the report arrives or the run is stopped. Returns false after the timeout. */
-  private boolean isReported(Map<String, Path> files) throws IOException {
+  private boolean awaitReport(Map<String, Path> files) throws IOException {
     listener.phase("waiting for setup_complete");
     AssertionReader reader = new AssertionReader();
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!interruptions.isInterrupted()
-        && interruptions.loss().isEmpty()
-        && reader.last(files).stream()
+        && interruptions.infrastructureFailure().isEmpty()
+        && reader.readRemaining(files).stream()
             .noneMatch(report -> report.outcome() == Assertion.Outcome.SETUP_COMPLETE)) {
       if (System.nanoTime() - deadline > 0) {
         return false;
@@ -72,13 +72,13 @@ record SetupWait(
   }
 
   private void timedOut(SetupSignal signal) throws EnvironmentException {
-    String what = "no service reported setup_complete within " + timeout.toSeconds() + " s";
+    String message = "no service reported setup_complete within " + timeout.toSeconds() + " s";
     String remedy =
         "If the setup needs more time, raise --start-timeout. If no service reports it, add"
             + " 'x-faultline: {setup-complete: false}' to the Compose file.";
     if (signal == SetupSignal.REQUIRED) {
-      throw new EnvironmentException(what, remedy);
+      throw new EnvironmentException(message, remedy);
     }
-    listener.phase("warning: " + what + ". " + remedy);
+    listener.phase("warning: " + message + ". " + remedy);
   }
 }

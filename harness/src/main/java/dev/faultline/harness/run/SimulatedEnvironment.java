@@ -11,13 +11,13 @@ import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.scenario.SimulatorFeature;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.sites.SiteCount;
-import dev.faultline.results.compare.RunFigure;
+import dev.faultline.results.compare.RunMetric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class SimulatedEnvironment implements RunEnvironment {
 
   private final RunRequest request;
   private final Path logs;
-  private final CompletableFuture<?> end;
+  private final CompletableFuture<?> cancellation;
   private final Simulator simulator;
   private final VirtualScheduler scheduler = new VirtualScheduler();
 
@@ -52,7 +52,7 @@ final class SimulatedEnvironment implements RunEnvironment {
   private volatile Optional<VirtualCluster> cluster = Optional.empty();
 
   private Optional<CommandFiles> commands = Optional.empty();
-  private List<CommandRunner> places = List.of();
+  private List<CommandRunner> runners = List.of();
   private @Nullable SimulatedData data;
 
   /**
@@ -67,12 +67,12 @@ final class SimulatedEnvironment implements RunEnvironment {
   /**
    * Creates an environment whose run can be abandoned.
    *
-   * @param end abandons the run when it completes
+   * @param cancellation abandons the run when it completes
    */
-  SimulatedEnvironment(RunRequest request, Path logs, CompletableFuture<?> end) {
+  SimulatedEnvironment(RunRequest request, Path logs, CompletableFuture<?> cancellation) {
     this.request = request;
     this.logs = logs;
-    this.end = end;
+    this.cancellation = cancellation;
     this.simulator = request.simulator().orElseThrow();
   }
 
@@ -100,9 +100,9 @@ final class SimulatedEnvironment implements RunEnvironment {
   @Override
   public <T> Optional<T> awaitUnlessAbandoned(CompletionStage<T> stage)
       throws EnvironmentException, IOException {
-    CompletableFuture<T> whole = stage.toCompletableFuture();
-    runUntil(() -> whole.isDone() || end.isDone());
-    if (whole.isDone()) {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    runUntil(() -> future.isDone() || cancellation.isDone());
+    if (future.isDone()) {
       return Optional.of(LocalEnvironment.result(stage));
     }
     CompletableFuture<Boolean> closed = new CompletableFuture<>();
@@ -121,8 +121,8 @@ final class SimulatedEnvironment implements RunEnvironment {
     return Optional.empty();
   }
 
-  private void runUntil(BooleanSupplier isOver) throws EnvironmentException {
-    simulator.runUntil(scheduler, () -> cluster, isOver);
+  private void runUntil(BooleanSupplier isDone) throws EnvironmentException {
+    simulator.runUntil(scheduler, () -> cluster, isDone);
   }
 
   @Override
@@ -145,22 +145,23 @@ final class SimulatedEnvironment implements RunEnvironment {
    * without planned faults, other than an upgrade, gets calm settings, because many such systems
    * guarantee nothing once a node is lost.
    */
-  private SimulatorFaultRates settings() {
-    SimulatorFaultRates drawn = drawnSettings();
-    SimulatorFaultOptions options = request.scenario().world();
-    boolean isCalm = simulator.runsPrograms() && !isEnabled(SimulatorFeature.BACKGROUND_FAULTS);
-    SimulatorFaultRates settings = isCalm ? drawn.calm() : drawn;
-    return settings.with(options.added()).without(options.spared());
+  private SimulatorFaultRates faultRates() {
+    SimulatorFaultRates generated = randomFaultRates();
+    SimulatorFaultOptions options = request.scenario().simulatorFaults();
+    boolean disablesBackgroundFaults =
+        simulator.runsPrograms() && !isEnabled(SimulatorFeature.BACKGROUND_FAULTS);
+    SimulatorFaultRates settings = disablesBackgroundFaults ? generated.withDriftOnly() : generated;
+    return settings.with(options.enabled()).without(options.disabled());
   }
 
   private boolean isEnabled(SimulatorFeature feature) {
     Scenario scenario = request.scenario();
-    return scenario.world().always().contains(feature)
+    return scenario.simulatorFaults().forcedFeatures().contains(feature)
         || feature.isNeededBy(request.plan(), scenario.cluster().nodes());
   }
 
   /** Returns the directories of the system files and of the test commands. */
-  private static List<Path> inputs(Scenario scenario) {
+  private static List<Path> inputDirectories(Scenario scenario) {
     Stream<Path> files =
         Stream.concat(
             scenario.system().file().stream(),
@@ -171,8 +172,8 @@ final class SimulatedEnvironment implements RunEnvironment {
         .toList();
   }
 
-  private SimulatorFaultRates drawnSettings() {
-    return SimulatorFaultRates.draw(request.scenario().seed().fork("world").random())
+  private SimulatorFaultRates randomFaultRates() {
+    return SimulatorFaultRates.generate(request.scenario().seed().fork("world").random())
         .without(request.workload().trustsClocks() ? Set.of(SimulatorFault.CLOCK_JUMP) : Set.of());
   }
 
@@ -187,15 +188,15 @@ final class SimulatedEnvironment implements RunEnvironment {
     VirtualCluster created =
         simulator.create(
             nodes,
-            new Surroundings(
+            new SimulationContext(
                 scheduler,
                 scenario.seed(),
-                scenario.world().branches(),
-                settings(),
+                scenario.simulatorFaults().branches(),
+                faultRates(),
                 events,
                 request.watch(),
                 logs,
-                simulator.runsPrograms() ? inputs(scenario) : List.of(),
+                simulator.runsPrograms() ? inputDirectories(scenario) : List.of(),
                 isEnabled(SimulatorFeature.WRITE_TRACKING),
                 request.certificates()));
     cluster = Optional.of(created);
@@ -207,22 +208,23 @@ final class SimulatedEnvironment implements RunEnvironment {
     if (folder.isPresent()) {
       CommandFiles files =
           new CommandFiles(
-              folder.get(), CommandFiles.addresses(created.endpointsForClients()), logs);
+              folder.get(), CommandFiles.addressVariables(created.workloadEndpoints()), logs);
       commands = Optional.of(files);
-      places = List.of(created.commands(files));
+      runners = List.of(created.commands(files));
     }
     return created;
   }
 
   @Override
   public List<CommandRunner> commandRunners(ManagedCluster cluster) {
-    return places;
+    return runners;
   }
 
   @Override
   public Map<String, Path> assertions(ManagedCluster cluster) {
     Map<String, Path> files = new LinkedHashMap<>(cluster.assertions());
-    commands.ifPresent(own -> files.put(CommandFiles.NAME, own.output().assertions()));
+    commands.ifPresent(
+        commandFiles -> files.put(CommandFiles.NAME, commandFiles.output().assertions()));
     return files;
   }
 
@@ -235,31 +237,31 @@ final class SimulatedEnvironment implements RunEnvironment {
   }
 
   @Override
-  public void begins() {
+  public void beforeClientsStart() {
     cluster.orElseThrow().startBackgroundFaults();
   }
 
   @Override
-  public void heals() {
+  public void beforeHealing() {
     cluster.orElseThrow().stopMachineFaults();
   }
 
   @Override
-  public boolean provesSomething(NodeExit early) {
-    return cluster.isPresent() && cluster.get().hasViolatedInvariant(early.node());
+  public boolean isEvidenceOfBug(NodeExit startupExit) {
+    return cluster.isPresent() && cluster.get().hasViolatedInvariant(startupExit.node());
   }
 
   @Override
   public LogTail log(String node) {
     return simulator.runsPrograms()
-        ? LogTail.in(logs.resolve(node))
+        ? LogTail.read(logs.resolve(node))
         : LogTail.of(
             "this simulation",
             cluster.flatMap(created -> created.exitReason(node)).stream().toList());
   }
 
   @Override
-  public String hint() {
+  public String startupAdvice() {
     return (simulator.runsPrograms() ? "The nodes' logs are in " + logs + ". " : "")
         + "The same seed reproduces this failure.";
   }
@@ -273,8 +275,8 @@ final class SimulatedEnvironment implements RunEnvironment {
   }
 
   /** Returns the hit count of each coverage point that the nodes declare, if any. */
-  SortedMap<String, Long> moments() {
-    return cluster.map(VirtualCluster::moments).orElseGet(TreeMap::new);
+  SortedMap<String, Long> coveragePoints() {
+    return cluster.map(VirtualCluster::coverageCounts).orElseGet(TreeMap::new);
   }
 
   @Override
@@ -283,15 +285,15 @@ final class SimulatedEnvironment implements RunEnvironment {
   }
 
   @Override
-  public Map<RunFigure, Double> figures(History history) {
-    return RunFigures.of(history, cluster.orElseThrow().effort());
+  public Map<RunMetric, Double> performanceMetrics(History history) {
+    return RunMetrics.of(history, cluster.orElseThrow().workStats());
   }
 
   /**
    * Returns, for each pair of coverage points, the time at which one first closely followed the
    * other.
    */
-  SortedMap<String, Long> combinations() {
-    return cluster.map(VirtualCluster::combinations).orElseGet(TreeMap::new);
+  SortedMap<String, Long> coveragePairs() {
+    return cluster.map(VirtualCluster::coveragePairs).orElseGet(TreeMap::new);
   }
 }

@@ -4,14 +4,14 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
-import dev.faultline.checkers.assertions.AssertionsChecker.Nearest;
+import dev.faultline.checkers.assertions.AssertionsChecker.BestGuidance;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.simulation.sites.SiteCount;
-import dev.faultline.results.compare.RunFigure;
+import dev.faultline.results.compare.RunMetric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,12 +26,13 @@ import java.util.concurrent.CompletableFuture;
  * The result of a simulated run that is executed synchronously and stores nothing; its history
  * stays in memory. {@link Run} can repeat the same run and store it.
  *
- * @param moments the hit count of each coverage point that the nodes declare, and of each assertion
- *     that should be reached in some run; 0 if it was not reached
- * @param combinations for each pair of coverage points, the simulated time at which one first
+ * @param coveragePoints the hit count of each coverage point that the nodes declare, and of each
+ *     assertion that should be reached in some run; 0 if it was not reached
+ * @param coveragePairs for each pair of coverage points, the simulated time at which one first
  *     closely followed the other
- * @param nearest for each numeric assertion, how close the programs came to its target, and when
- * @param figures performance metrics, such as election times and message counts
+ * @param closestApproaches for each numeric assertion, how close the programs came to its target,
+ *     and when
+ * @param metrics performance metrics, such as election times and message counts
  * @param sites the call sites that unmodified programs reached, the rarest first
  */
 public record SimulatedRun(
@@ -40,10 +41,10 @@ public record SimulatedRun(
     Verdict verdict,
     long virtualNanos,
     long events,
-    SortedMap<String, Long> moments,
-    SortedMap<String, Long> combinations,
-    SortedMap<String, Nearest> nearest,
-    Map<RunFigure, Double> figures,
+    SortedMap<String, Long> coveragePoints,
+    SortedMap<String, Long> coveragePairs,
+    SortedMap<String, BestGuidance> closestApproaches,
+    Map<RunMetric, Double> metrics,
     List<SiteCount> sites) {
 
   public SimulatedRun {
@@ -75,17 +76,17 @@ public record SimulatedRun(
   /**
    * Executes {@code request} like {@link #of(RunRequest)}, but allows the run to be abandoned.
    *
-   * @param end abandons the run when it completes
+   * @param cancellation abandons the run when it completes
    * @return the finished run; empty if it was abandoned
    */
-  public static Optional<SimulatedRun> of(RunRequest request, CompletableFuture<?> end)
+  public static Optional<SimulatedRun> of(RunRequest request, CompletableFuture<?> cancellation)
       throws EnvironmentException, IOException {
     if (!request.simulatesPrograms()) {
-      return of(request, Path.of(""), end);
+      return of(request, Path.of(""), cancellation);
     }
     Path logs = Files.createTempDirectory("faultline-logs");
     try {
-      return of(request, logs, end);
+      return of(request, logs, cancellation);
     } finally {
       FileTree.delete(logs);
     }
@@ -95,26 +96,29 @@ public record SimulatedRun(
    * Like {@link #of(RunRequest, CompletableFuture)}, but leaves the logs of unmodified servers in
    * the directory {@code logs}.
    */
-  public static Optional<SimulatedRun> of(RunRequest request, Path logs, CompletableFuture<?> end)
+  public static Optional<SimulatedRun> of(
+      RunRequest request, Path logs, CompletableFuture<?> cancellation)
       throws EnvironmentException, IOException {
-    SimulatedEnvironment environment = new SimulatedEnvironment(request, logs, end);
-    return execute(request, environment, end).map(run -> of(run, environment));
+    SimulatedEnvironment environment = new SimulatedEnvironment(request, logs, cancellation);
+    return execute(request, environment, cancellation).map(run -> of(run, environment));
   }
 
   /** Adds the coverage and the metrics that the simulator has collected to {@code run}. */
   static SimulatedRun of(RunRecord run, SimulatedEnvironment environment) {
     History history = run.history();
     List<CheckResult> results = run.results();
-    SortedMap<String, Long> moments = new TreeMap<>(environment.moments());
-    SortedMap<String, Long> combinations = new TreeMap<>(environment.combinations());
+    SortedMap<String, Long> coveragePoints = new TreeMap<>(environment.coveragePoints());
+    SortedMap<String, Long> coveragePairs = new TreeMap<>(environment.coveragePairs());
     long beginNanos = environment.beginNanos(history);
     AssertionsChecker.firstReached(history)
-        .forEach((message, nanos) -> combinations.putIfAbsent(message, beginNanos + nanos));
-    SortedMap<String, Nearest> nearest = AssertionsChecker.nearest(history);
-    nearest.replaceAll((message, one) -> new Nearest(one.nearness(), beginNanos + one.atNanos()));
+        .forEach((message, nanos) -> coveragePairs.putIfAbsent(message, beginNanos + nanos));
+    SortedMap<String, BestGuidance> closestApproaches = AssertionsChecker.bestGuidance(history);
+    closestApproaches.replaceAll((message, approach) ->
+        new BestGuidance(approach.nearness(), beginNanos + approach.atNanos()));
     for (CheckResult result : results) {
       AssertionsChecker.reached(result)
-          .forEach((message, was) -> moments.merge(message, was ? 1L : 0L, Long::sum));
+          .forEach((message, wasReached) ->
+              coveragePoints.merge(message, wasReached ? 1L : 0L, Long::sum));
     }
     return new SimulatedRun(
         history,
@@ -122,19 +126,20 @@ public record SimulatedRun(
         run.verdict(),
         environment.scheduler().nowNanos(),
         environment.scheduler().events(),
-        moments,
-        combinations,
-        nearest,
-        environment.figures(history),
+        coveragePoints,
+        coveragePairs,
+        closestApproaches,
+        environment.performanceMetrics(history),
         environment.callSites());
   }
 
   /** Executes a run whose history stays in memory. Returns empty if it was abandoned. */
   static Optional<RunRecord> execute(
-      RunRequest request, SimulatedEnvironment environment, CompletableFuture<?> end)
+      RunRequest request, SimulatedEnvironment environment, CompletableFuture<?> cancellation)
       throws EnvironmentException, IOException {
     HistoryBuilder history = new HistoryBuilder();
-    return new RunExecutor(request, RunListener.SILENT, new Interruptions(), null, Optional.of(end))
+    return new RunExecutor(
+            request, RunListener.SILENT, new Interruptions(), null, Optional.of(cancellation))
         .execute(
             environment,
             () -> history::append,

@@ -2,7 +2,7 @@ package dev.faultline.harness.run;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.simulation.InProcessSimulator;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.programs.ClientHost;
@@ -10,7 +10,7 @@ import dev.faultline.harness.simulation.programs.EventLoopClientHost;
 import dev.faultline.harness.simulation.programs.LinuxSimulator;
 import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
-import dev.faultline.harness.simulation.programs.PatchedJvm.OtherProgramException;
+import dev.faultline.harness.simulation.programs.PatchedJvm.UnsupportedProgramException;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.ProgramKind;
 import dev.faultline.harness.system.SetupStep;
@@ -48,13 +48,14 @@ final class SimulatorChoice {
     }
     PatchedJvm jvm =
         PatchedJvm.find()
-            .orElseThrow(() -> refusal(system, "faultline-unmodified is not on the class path"));
+            .orElseThrow(
+                () -> cannotSimulate(system, "faultline-unmodified is not on the class path"));
     try {
       return ofPrograms(system, options, hasCustomFaults, jvm);
     } catch (Program.NotInstalledException e) {
       throw new UserError(e);
     } catch (EnvironmentException e) {
-      throw refusal(system, e.what());
+      throw cannotSimulate(system, e.what());
     }
   }
 
@@ -68,29 +69,31 @@ final class SimulatorChoice {
       throws EnvironmentException {
     Roles roles = system.roles(List.of("n1"));
     List<String> javaNodes = new ArrayList<>();
-    Optional<Simulator> forJava = Optional.empty();
-    String whyNotJava = "";
+    Optional<Simulator> javaSimulator = Optional.empty();
+    String notJavaReason = "";
     for (Role role : roles.all()) {
       String node = role.nodes().getFirst();
-      Launch launch = system.process(FirstStart.nowhere(system, roles.nodes(), node), options);
+      Launch launch =
+          system.process(
+              NodeProvisioning.placeholderAddresses(system, roles.nodes(), node), options);
       Optional<ProgramKind> requested =
           options.simulatedAs().or(system.systemOf(node)::simulatedAs);
       if (requested.orElse(ProgramKind.JAVA) == ProgramKind.JAVA) {
         try {
-          forJava = Optional.of(jvm.simulator(system, options, launch));
+          javaSimulator = Optional.of(jvm.simulator(system, options, launch));
           javaNodes.addAll(role.nodes());
           continue;
-        } catch (OtherProgramException e) {
+        } catch (UnsupportedProgramException e) {
           if (requested.isPresent()) {
             throw e;
           }
-          whyNotJava = role.name().isEmpty() ? e.what() + "; " : "";
+          notJavaReason = role.name().isEmpty() ? e.what() + "; " : "";
         }
       }
       linuxPrograms().check(launch);
     }
     if (javaNodes.size() == roles.nodes().size()) {
-      return forJava.orElseThrow();
+      return javaSimulator.orElseThrow();
     }
     // Custom faults block, so they need threads. A hunt may draw those that the system defines.
     boolean needsThreads =
@@ -102,12 +105,12 @@ final class SimulatorChoice {
                 .flatMap(stage -> stage.setup().stream())
                 .anyMatch(step -> step.action() instanceof SetupStep.Request);
     ClientHost.Provider clients = needsThreads ? jvm.clientThreads() : EventLoopClientHost.PROVIDER;
-    String remark =
+    String description =
         javaNodes.isEmpty()
-            ? whyNotJava + "nodes run as Linux programs"
+            ? notJavaReason + "nodes run as Linux programs"
             : "in Faultline's JVM: %s; the other nodes run as Linux programs"
                 .formatted(String.join(", ", javaNodes));
-    return new LinuxSimulator(system, options, clients, javaNodes, remark);
+    return new LinuxSimulator(system, options, clients, javaNodes, description);
   }
 
   /**
@@ -118,14 +121,14 @@ final class SimulatorChoice {
   static NodePrograms linuxPrograms() {
     try {
       NodePrograms programs = NodePrograms.require();
-      programs.checkMachine();
+      programs.checkHost();
       return programs;
     } catch (EnvironmentException e) {
       throw new UserError(e);
     }
   }
 
-  private static UserError refusal(SystemUnderTest system, String why) {
-    return new UserError("cluster", system.name() + " cannot be simulated: " + why);
+  private static UserError cannotSimulate(SystemUnderTest system, String reason) {
+    return new UserError("cluster", system.name() + " cannot be simulated: " + reason);
   }
 }

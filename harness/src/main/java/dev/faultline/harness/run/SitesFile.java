@@ -18,7 +18,8 @@ final class SitesFile {
     SourceLines lines = new SourceLines();
     // Resolving all frames at once runs addr2line once per binary.
     var unused =
-        lines.resolve(sites.stream().flatMap(each -> each.site().ownFrames().stream()).toList());
+        lines.resolve(
+            sites.stream().flatMap(each -> each.site().applicationFrames().stream()).toList());
     StringBuilder text = new StringBuilder();
     for (SiteCount each : sites) {
       text.append(each.site().name())
@@ -29,7 +30,7 @@ final class SitesFile {
                   .collect(Collectors.joining(", ")))
           .append('\n');
       lines
-          .resolve(each.site().ownFrames())
+          .resolve(each.site().applicationFrames())
           .forEach(frame -> text.append("    ").append(frame).append('\n'));
       text.append('\n');
     }

@@ -26,10 +26,11 @@ import java.util.stream.Stream;
  * Starts a cluster in {@linkplain StartStage stages}: each role as soon as those that it depends on
  * are set up and ready. Confined to the scheduler's thread.
  *
- * @param readyWithin the time that a role has to come up, and again to become ready after its setup
+ * @param readyTimeout the time that a role has to come up, and again to become ready after its
+ *     setup
  */
 record StagedStart(
-    Scheduler scheduler, ManagedCluster cluster, ClusterWatch watch, Duration readyWithin) {
+    Scheduler scheduler, ManagedCluster cluster, ClusterWatch watch, Duration readyTimeout) {
 
   /** Thrown if a stage fails. The message begins with the file and line of the role or step. */
   static final class StageException extends RuntimeException {
@@ -62,7 +63,7 @@ record StagedStart(
       for (SetupStep step :
           cluster.kind() == ClusterKind.EXISTING ? List.<SetupStep>of() : stage.setup()) {
         if (step.action() instanceof SetupStep.Command command) {
-          Optional<String> refusal = command.refusal(cluster.kind().word());
+          Optional<String> refusal = command.refusal(cluster.kind().label());
           if (refusal.isPresent()) {
             throw new UserError(step.where(), "this setup step cannot run: " + refusal.get());
           }
@@ -96,11 +97,11 @@ record StagedStart(
   }
 
   /** Returns the longest time that {@code stages} can take without reporting a failure. */
-  Duration longest(List<StartStage> stages) {
+  Duration maxDuration(List<StartStage> stages) {
     return stages.stream()
         .flatMap(stage -> stage.setup().stream())
-        .map(SetupRunner::longest)
-        .reduce(readyWithin.multipliedBy(4L * stages.size()), Duration::plus);
+        .map(SetupRunner::maxDuration)
+        .reduce(readyTimeout.multipliedBy(4L * stages.size()), Duration::plus);
   }
 
   /** Runs all stages. Fails with a {@link StageException} as soon as one of them does. */
@@ -130,7 +131,7 @@ record StagedStart(
     SetupRunner setup = new SetupRunner(scheduler, cluster, watch);
     CompletionStage<?> done =
         start(stage)
-            .thenCompose(unused -> orFail(stage, setup.untilUp(stage.nodes(), readyWithin)));
+            .thenCompose(unused -> orFail(stage, setup.untilUp(stage.nodes(), readyTimeout)));
     for (SetupStep step : stage.setup()) {
       for (String node : step.nodes()) {
         done = done.thenCompose(unused -> setup.run(step, node, () -> false));
@@ -138,21 +139,22 @@ record StagedStart(
     }
     List<Role> roles =
         cluster.roles().named().stream().filter(role -> role.name().equals(stage.role())).toList();
-    return done.thenCompose(unused -> orFail(stage, watch.untilReady(roles, readyWithin)));
+    return done.thenCompose(unused -> orFail(stage, watch.untilReady(roles, readyTimeout)));
   }
 
   /** Without roles, the cluster starts everything itself, including services that are not nodes. */
   private CompletableFuture<?> start(StartStage stage) {
     return stage.role().isEmpty() && !stage.nodes().isEmpty()
-        ? TimedCall.within(
-            scheduler, readyWithin.multipliedBy(2), "starting the nodes", cluster::startAll)
+        ? TimedCall.withTimeout(
+            scheduler, readyTimeout.multipliedBy(2), "starting the nodes", cluster::startAll)
         : all(stage.nodes().stream().map(this::start));
   }
 
   private CompletableFuture<?> start(String node) {
     return watch.isAbandoned()
         ? CompletableFuture.failedFuture(new CancellationException("the start is over"))
-        : TimedCall.within(scheduler, readyWithin, "starting " + node, () -> cluster.start(node));
+        : TimedCall.withTimeout(
+            scheduler, readyTimeout, "starting " + node, () -> cluster.start(node));
   }
 
   private CompletionStage<?> orFail(StartStage stage, CompletionStage<?> wait) {
@@ -162,8 +164,8 @@ record StagedStart(
               .formatted(
                   stage.where(),
                   stage.role().isEmpty() ? "the cluster" : "the role '" + stage.role() + "'",
-                  readyWithin.toSeconds(),
-                  StageFailure.words(failure)),
+                  readyTimeout.toSeconds(),
+                  StageFailure.message(failure)),
           stage.nodes(),
           true);
     });

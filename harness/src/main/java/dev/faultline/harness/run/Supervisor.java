@@ -27,9 +27,9 @@ import java.util.function.Supplier;
  */
 final class Supervisor {
 
-  private static final String EXCUSE = "dependencies";
-  private static final Duration CHECK_EVERY = Duration.ofMillis(500);
-  private static final Duration ANSWER_WITHIN = Duration.ofSeconds(10);
+  private static final String ALLOWED_EXIT_REASON = "dependencies";
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
   private static final int HEALTHY_CHECKS = 4;
 
   /** A dependency may pass its health check some seconds before it accepts requests. */
@@ -39,7 +39,7 @@ final class Supervisor {
   private final ManagedCluster cluster;
   private final ClusterWatch watch;
   private final Supplier<ActiveFaults> faults;
-  private final Consumer<String> screen;
+  private final Consumer<String> console;
 
   /** The nodes that each supervised node depends on. */
   private final Map<String, List<String>> dependencies = new LinkedHashMap<>();
@@ -57,31 +57,31 @@ final class Supervisor {
       ManagedCluster cluster,
       ClusterWatch watch,
       Supplier<ActiveFaults> faults,
-      Consumer<String> screen) {
+      Consumer<String> console) {
     this.scheduler = scheduler;
     this.cluster = cluster;
     this.watch = watch;
     this.faults = faults;
-    this.screen = screen;
+    this.console = console;
     for (StartStage stage : stages) {
-      List<String> needed =
+      List<String> requiredNodes =
           stages.stream()
               .filter(other -> stage.after().contains(other.role()))
               .flatMap(other -> other.nodes().stream())
               .toList();
-      if (!needed.isEmpty()) {
-        stage.nodes().forEach(node -> dependencies.put(node, needed));
+      if (!requiredNodes.isEmpty()) {
+        stage.nodes().forEach(node -> dependencies.put(node, requiredNodes));
       }
     }
   }
 
   /** Supervises {@code node}, which is about to be restarted. */
   void restarting(String node) {
-    List<String> needed = dependencies.get(node);
-    if (needed != null) {
-      Startup startup = new Startup(node, needed);
+    List<String> requiredNodes = dependencies.get(node);
+    if (requiredNodes != null) {
+      Startup startup = new Startup(node, requiredNodes);
       starting.put(node, startup);
-      startup.tolerate(true);
+      startup.setExitAllowed(true);
       startup.checkLater();
     }
   }
@@ -90,19 +90,19 @@ final class Supervisor {
   private final class Startup {
 
     private final String node;
-    private final List<String> needed;
+    private final List<String> requiredNodes;
     private int healthyChecks;
     private int unexplainedExits;
-    private boolean isTolerant;
+    private boolean isExitAllowed;
 
-    Startup(String node, List<String> needed) {
+    Startup(String node, List<String> requiredNodes) {
       this.node = node;
-      this.needed = needed;
+      this.requiredNodes = requiredNodes;
     }
 
-    void tolerate(boolean tolerant) {
-      isTolerant = tolerant;
-      var unused = cluster.mayEnd(node, EXCUSE, tolerant);
+    void setExitAllowed(boolean allowed) {
+      isExitAllowed = allowed;
+      var unused = cluster.setExitAllowed(node, ALLOWED_EXIT_REASON, allowed);
     }
 
     private boolean isCurrent() {
@@ -110,7 +110,7 @@ final class Supervisor {
     }
 
     void checkLater() {
-      scheduler.after(CHECK_EVERY.toNanos(), this::check);
+      scheduler.after(CHECK_INTERVAL.toNanos(), this::check);
     }
 
     private void check() {
@@ -118,42 +118,45 @@ final class Supervisor {
         return;
       }
       var unused =
-          TimedCall.within(
-                  scheduler, ANSWER_WITHIN, "the state of " + node, () -> cluster.condition(node))
-              .thenCompose(this::react)
-              .whenComplete((isOver, failure) -> {
-                if (failure != null || !isOver) {
+          TimedCall.withTimeout(
+                  scheduler, QUERY_TIMEOUT, "the state of " + node, () -> cluster.condition(node))
+              .thenCompose(this::onCondition)
+              .whenComplete((isDone, failure) -> {
+                if (failure != null || !isDone) {
                   checkLater();
                 }
               });
     }
 
     /** Completes with whether the supervision is over. */
-    private CompletionStage<Boolean> react(NodeCondition condition) {
+    private CompletionStage<Boolean> onCondition(NodeCondition condition) {
       if (condition == NodeCondition.DOWN) {
         healthyChecks = 0;
-        return watch.unhealthy(needed, failure -> true).thenApply(this::startAgain);
+        return watch
+            .describeUnhealthy(requiredNodes, failure -> true)
+            .thenApply(this::restartIfReady);
       }
-      if (!isTolerant || condition != NodeCondition.RUNNING) {
-        return CompletableFuture.completedFuture(!isTolerant);
+      if (!isExitAllowed || condition != NodeCondition.RUNNING) {
+        return CompletableFuture.completedFuture(!isExitAllowed);
       }
       return watch
-          .unhealthy(List.of(node), failure -> true)
+          .describeUnhealthy(List.of(node), failure -> true)
           .thenApply(unhealthy -> {
             healthyChecks = unhealthy.isEmpty() ? healthyChecks + 1 : 0;
             if (healthyChecks == HEALTHY_CHECKS && isCurrent()) {
-              tolerate(false); // One more check finds a node that has exited just before this.
+              setExitAllowed(
+                  false); // One more check finds a node that has exited just before this.
             }
             return false;
           });
     }
 
-    private boolean startAgain(String unhealthyDependencies) {
+    private boolean restartIfReady(String unhealthyDependencies) {
       ActiveFaults active = faults.get();
-      if (isCurrent() && unhealthyDependencies.isEmpty() && active.answers(node)) {
+      if (isCurrent() && unhealthyDependencies.isEmpty() && active.shouldRespond(node)) {
         unexplainedExits += active.byId().isEmpty() ? 1 : 0;
-        tolerate(unexplainedExits < MAX_UNEXPLAINED_EXITS);
-        screen.accept(node + " exited while it was starting, and is started again");
+        setExitAllowed(unexplainedExits < MAX_UNEXPLAINED_EXITS);
+        console.accept(node + " exited while it was starting, and is started again");
         var unused = cluster.start(node);
       }
       return false;

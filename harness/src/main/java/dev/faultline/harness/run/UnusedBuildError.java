@@ -9,8 +9,8 @@ public final class UnusedBuildError extends UserError {
 
   private static final long serialVersionUID = 1L;
 
-  private UnusedBuildError(String key, String what) {
-    super(key, what);
+  private UnusedBuildError(String key, String message) {
+    super(key, message);
   }
 
   /**

@@ -2,7 +2,7 @@ package dev.faultline.harness.run;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.compose.ComposedSystem;
@@ -40,13 +40,13 @@ final class UpgradeSetup {
 
   private static final Pattern IMAGE = Pattern.compile("[A-Za-z0-9][\\w./:@-]*");
 
-  private final BreakableCluster cluster;
+  private final FaultSetup cluster;
   private final Scenario scenario;
   private final SystemUnderTest system;
   private final SystemOptions options;
   private final List<String> nodes;
 
-  UpgradeSetup(BreakableCluster cluster) {
+  UpgradeSetup(FaultSetup cluster) {
     this.cluster = cluster;
     this.scenario = cluster.scenario();
     this.system = cluster.system();
@@ -65,9 +65,9 @@ final class UpgradeSetup {
    */
   Optional<Upgrade> resolve(Function<String, SystemUnderTest> versions) {
     if (scenario.upgrade().target().isEmpty()) {
-      if (cluster.asksForUpgrade()) {
+      if (cluster.requestsUpgrade()) {
         throw new UserError(
-            cluster.given().isPresent() ? "plan" : "faults",
+            cluster.userPlan().isPresent() ? "plan" : "faults",
             "the fault upgrade requires --upgrade-to with the new program or image");
       }
       return Optional.empty();
@@ -85,13 +85,14 @@ final class UpgradeSetup {
         && !Files.exists(Path.of(target))) {
       String number = version.group(2);
       upgrade = new Upgrade(versions.apply(number), options, declared.get(), number, nodes);
-      checkVersionMatters(upgrade);
+      requireDifferentLaunch(upgrade);
     } else if (cluster.platform() == Platform.DOCKER) {
       upgrade = toImage(target);
     } else {
       String from = options.program().or(() -> declared).orElse(system.name());
       upgrade =
-          new Upgrade(system, with(Optional.of(target), options.image()), from, target, nodes);
+          new Upgrade(
+              system, optionsWith(Optional.of(target), options.image()), from, target, nodes);
     }
     if (cluster.platform() != Platform.DOCKER) {
       checkProgram(upgrade);
@@ -114,7 +115,7 @@ final class UpgradeSetup {
   }
 
   /** Rejects a version number that would be reported, although the nodes start as before. */
-  private void checkVersionMatters(Upgrade upgrade) {
+  private void requireDifferentLaunch(Upgrade upgrade) {
     try {
       boolean isSame =
           cluster.platform() == Platform.DOCKER
@@ -131,9 +132,12 @@ final class UpgradeSetup {
     }
   }
 
-  private Launch launch(SystemUnderTest of, SystemOptions with) throws EnvironmentException {
-    return of.process(
-        FirstStart.nowhere(of, scenario.cluster().nodeNames(), nodes.getFirst()), with);
+  private Launch launch(SystemUnderTest version, SystemOptions versionOptions)
+      throws EnvironmentException {
+    return version.process(
+        NodeProvisioning.placeholderAddresses(
+            version, scenario.cluster().nodeNames(), nodes.getFirst()),
+        versionOptions);
   }
 
   private Upgrade toImage(String image) {
@@ -141,7 +145,7 @@ final class UpgradeSetup {
       throw new UserError(
           KEY, "'" + image + "' is not an image name, which --cluster docker requires");
     }
-    SystemOptions next = with(options.program(), Optional.of(image));
+    SystemOptions next = optionsWith(options.program(), Optional.of(image));
     if (!(system instanceof ComposedSystem composed)) {
       String from = system.image(options).orElseThrow().reference();
       return new Upgrade(system, next, from, image, nodes);
@@ -166,7 +170,7 @@ final class UpgradeSetup {
     return new Upgrade(system, next, from, image, affected);
   }
 
-  private SystemOptions with(Optional<String> program, Optional<String> image) {
+  private SystemOptions optionsWith(Optional<String> program, Optional<String> image) {
     return new SystemOptions(
         options.deviation(),
         options.heartbeat(),
@@ -198,7 +202,7 @@ final class UpgradeSetup {
 
   /** Returns {@code plan} with the steps of {@code upgrade}, unless the user gave the plan. */
   FaultPlan plan(FaultPlan plan, Upgrade upgrade, SupportedFaults supported) {
-    if (cluster.given().isPresent()) {
+    if (cluster.userPlan().isPresent()) {
       Set<String> named = plan.nodesOf(StandardFault.UPGRADE);
       if (!upgrade.nodes().containsAll(named)) {
         throw new UserError(
@@ -207,17 +211,17 @@ final class UpgradeSetup {
       return plan;
     }
     try {
-      FaultPlan whole =
+      FaultPlan combined =
           UpgradePlan.addTo(
               plan,
               upgrade.nodes(),
               scenario.upgrade().rollback(),
               scenario.load().duration(),
               scenario.seed().fork("upgrade").random());
-      whole.check(scenario.cluster().nodeNames(), supported);
-      return whole;
+      combined.check(scenario.cluster().nodeNames(), supported);
+      return combined;
     } catch (PlanException e) {
-      throw new UserError(KEY, e.advice());
+      throw new UserError(KEY, e.messageWithRemedy());
     }
   }
 }

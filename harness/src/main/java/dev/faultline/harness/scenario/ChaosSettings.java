@@ -24,19 +24,19 @@ public record ChaosSettings(Optional<Path> file, Optional<String> command) {
               "File in which an external chaos tool logs its faults, in lines such as '2026-11-23T15:45:21Z loss n1,n2 begin'. They are added to the history.",
               (given, unused) -> given.optional().map(given::file),
               file -> file.map(path -> ScenarioKey.quoted(path.toString())).orElse(""))
-          .unusedWhere(ChaosSettings::unused);
+          .unusedWhen(ChaosSettings::unusedReason);
 
   public static final ScenarioKey<Optional<String>> CHAOS_COMMAND =
       ScenarioKey.text(
               "chaos-command",
               "COMMAND",
               "Shell command that runs during the test and prints lines in the format of --chaos-file.")
-          .unusedWhere(ChaosSettings::unused);
+          .unusedWhen(ChaosSettings::unusedReason);
 
   public static final List<ScenarioKey<?>> KEYS = List.of(CHAOS_FILE, CHAOS_COMMAND);
 
-  private static Optional<String> unused(Scenario scenario) {
-    return Scenario.reason(
+  private static Optional<String> unusedReason(Scenario scenario) {
+    return Scenario.reasonIf(
         scenario.cluster().kind() == ClusterKind.SIMULATED,
         "external tools cannot inject faults into a simulated cluster");
   }
@@ -45,28 +45,29 @@ public record ChaosSettings(Optional<Path> file, Optional<String> command) {
    * Maps each name that an external tool may use for a node to that node. The accepted names are
    * the node's own name, its host, and its client address.
    */
-  public static Map<String, String> names(ClusterSettings cluster) {
-    Map<String, String> names = new LinkedHashMap<>();
+  public static Map<String, String> nodeAliases(ClusterSettings cluster) {
+    Map<String, String> nodeAliases = new LinkedHashMap<>();
     List<String> nodes = cluster.nodeNames();
     for (int i = 0; i < nodes.size(); i++) {
       if (i < cluster.hosts().hosts().size()) {
-        names.put(cluster.hosts().hosts().get(i), nodes.get(i));
+        nodeAliases.put(cluster.hosts().hosts().get(i), nodes.get(i));
       }
       if (i < cluster.endpoints().size()) {
         InetSocketAddress endpoint = cluster.endpoints().get(i);
         String address = endpoint.getAddress().getHostAddress();
         // Nodes behind forwarded ports share one address.
-        if (cluster.endpoints().stream().filter(one -> same(one, endpoint)).count() == 1) {
-          names.put(address, nodes.get(i));
+        if (cluster.endpoints().stream().filter(one -> hasSameAddress(one, endpoint)).count()
+            == 1) {
+          nodeAliases.put(address, nodes.get(i));
         }
-        names.put(address + ":" + endpoint.getPort(), nodes.get(i));
+        nodeAliases.put(address + ":" + endpoint.getPort(), nodes.get(i));
       }
     }
-    nodes.forEach(node -> names.put(node, node));
-    return names;
+    nodes.forEach(node -> nodeAliases.put(node, node));
+    return nodeAliases;
   }
 
-  private static boolean same(InetSocketAddress one, InetSocketAddress other) {
+  private static boolean hasSameAddress(InetSocketAddress one, InetSocketAddress other) {
     return one.getAddress().equals(other.getAddress());
   }
 }

@@ -46,10 +46,10 @@ public record ClusterSettings(
           "raft",
           "System under test: a name from 'list systems', a system or Docker Compose file (*.yaml), or a class name.",
           (given, unused) ->
-              SystemFile.isNamedBy(given.text())
+              SystemFile.isFilePath(given.text())
                   ? given.file(given.text()).toString()
-                  : Systems.spelled(given.text()),
-          system -> SystemFile.isNamedBy(system) ? ScenarioKey.quoted(system) : system);
+                  : Systems.canonicalName(given.text()),
+          system -> SystemFile.isFilePath(system) ? ScenarioKey.quoted(system) : system);
 
   public static final ScenarioKey<List<Path>> PLUGIN =
       new ScenarioKey<>(
@@ -74,7 +74,7 @@ public record ClusterSettings(
           "Inject a known bug into the system. See 'list deviations'.",
           (given, all) -> {
             String system = SYSTEM.read(all);
-            return given.optional().map(name -> Systems.spelledBug(name, system));
+            return given.optional().map(name -> Systems.canonicalBugName(name, system));
           },
           name -> name.orElse(""));
 
@@ -85,7 +85,7 @@ public record ClusterSettings(
           ClusterKind.PROCESS,
           "Where the nodes run: process (local processes), docker, simulated (deterministic simulation), ssh (on --hosts) or existing (already running at --endpoints).",
           ClusterKind.values(),
-          ClusterKind::word);
+          ClusterKind::label);
 
   public static final ScenarioKey<Optional<LinkBackend>> LINKS =
       new ScenarioKey<>(
@@ -96,24 +96,24 @@ public record ClusterSettings(
           (given, unused) ->
               given
                   .optional()
-                  .map(text -> ScenarioKey.choose(text, LinkBackend.values(), LinkBackend::word)),
-          links -> links.map(LinkBackend::word).orElse(""));
+                  .map(text -> ScenarioKey.choose(text, LinkBackend.values(), LinkBackend::label)),
+          links -> links.map(LinkBackend::label).orElse(""));
 
   public static final ScenarioKey<Optional<String>> PROGRAM =
       ScenarioKey.text(
               "program",
               "FILE",
               "Server executable. For the bundled server, the jar directory of another release. Default: the system's program, found on PATH.")
-          .unusedWhere(scenario ->
-              Scenario.reason(
+          .unusedWhen(scenario ->
+              Scenario.reasonIf(
                   scenario.cluster().kind() == ClusterKind.DOCKER,
                   "--cluster docker uses --image instead"));
 
   public static final ScenarioKey<Optional<String>> IMAGE =
       ScenarioKey.text(
               "image", "NAME", "Container image for --cluster docker. Default: the system's image.")
-          .unusedWhere(scenario ->
-              Scenario.reason(
+          .unusedWhen(scenario ->
+              Scenario.reasonIf(
                   scenario.cluster().kind() == ClusterKind.PROCESS
                       || scenario.cluster().kind() == ClusterKind.SSH
                       || scenario.cluster().kind() == ClusterKind.EXISTING,
@@ -126,7 +126,7 @@ public record ClusterSettings(
           "",
           "Extra arguments for every node's program, separated by spaces. NAME=VALUE sets an option of a system file or a variable of a compose file; several may be joined by commas.",
           (given, unused) -> ProgramArguments.split(String.join(" ", given.parts())),
-          words -> words.isEmpty() ? "" : ScenarioKey.quoted(String.join(" ", words)));
+          arguments -> arguments.isEmpty() ? "" : ScenarioKey.quoted(String.join(" ", arguments)));
 
   public static final ScenarioKey<List<String>> SERVICES =
       new ScenarioKey<>(
@@ -146,18 +146,19 @@ public record ClusterSettings(
               "Number of nodes, from 1 to 9.",
               (given, all) ->
                   SERVICES.read(all).isEmpty()
-                      ? Option.numberBetween(1, MAX_NODES, named(all).orElseGet(given::text))
+                      ? Option.numberBetween(
+                          1, MAX_NODES, listedNodeCount(all).orElseGet(given::text))
                       : SERVICES.read(all).size(),
               String::valueOf)
-          .unusedWhere(scenario ->
-              Scenario.reason(
+          .unusedWhen(scenario ->
+              Scenario.reasonIf(
                   !scenario.cluster().services().isEmpty(),
                   scenario.system() instanceof SystemChoice.Composed
                       ? "the nodes are the services of the compose file"
                       : "each role in the system file has its own 'count'"));
 
   public static final ScenarioKey<Boolean> TLS =
-      ScenarioKey.onOff(
+      ScenarioKey.flag(
           "tls",
           "Use TLS for client and peer connections, with certificates generated for the run. Not available in the in-process simulator.");
 
@@ -176,21 +177,22 @@ public record ClusterSettings(
           .toList();
 
   /** The system's timing keys, which appear further down in a scenario file. */
-  static final List<ScenarioKey<?>> TIMES = List.of(HEARTBEAT, ELECTION);
+  static final List<ScenarioKey<?>> TIMING_KEYS = List.of(HEARTBEAT, ELECTION);
 
   /**
    * Returns the number of hosts or endpoints that the user listed, for cluster kinds with one per
    * node.
    */
-  private static Optional<String> named(GivenOptions all) {
+  private static Optional<String> listedNodeCount(GivenOptions all) {
     return switch (CLUSTER.read(all)) {
-      case SSH -> named(HostSettings.HOSTS, all);
-      case EXISTING -> named(HostSettings.ENDPOINTS, all);
+      case SSH -> listedNodeCount(HostSettings.HOSTS, all);
+      case EXISTING -> listedNodeCount(HostSettings.ENDPOINTS, all);
       case PROCESS, DOCKER, SIMULATED -> Optional.empty();
     };
   }
 
-  private static Optional<String> named(ScenarioKey<? extends List<?>> key, GivenOptions all) {
+  private static Optional<String> listedNodeCount(
+      ScenarioKey<? extends List<?>> key, GivenOptions all) {
     return all.text(key).map(unused -> "" + key.read(all).size());
   }
 

@@ -31,8 +31,8 @@ import java.util.regex.PatternSyntaxException;
  */
 public record FaultSettings(
     List<FaultSpec> kinds,
-    Duration every,
-    Duration lasting,
+    Duration interval,
+    Duration duration,
     Optional<EndCondition> until,
     Optional<PlanSource> plan,
     boolean finalRestart,
@@ -44,7 +44,7 @@ public record FaultSettings(
   public List<String> requestedKinds() {
     return plan.isPresent()
         ? List.of()
-        : kinds.stream().map(spec -> spec.kind().word()).distinct().toList();
+        : kinds.stream().map(spec -> spec.kind().label()).distinct().toList();
   }
 
   /** Returns whether {@code --corrupt-files} allows damage to the file at a relative path. */
@@ -63,7 +63,7 @@ public record FaultSettings(
     }
   }
 
-  private static List<String> patterns(GivenOptions.Given given) {
+  private static List<String> patterns(GivenOptions.RawValue given) {
     List<String> patterns = given.elements().map(text -> text.replaceFirst("/$", "")).toList();
     for (String pattern : patterns) {
       var unused = glob(pattern);
@@ -93,7 +93,7 @@ public record FaultSettings(
   static final String NONE = "none";
 
   /** The default faults for clusters that do not support network faults. */
-  static final String WITHOUT_LINKS = "kill,pause";
+  static final String NON_NETWORK_DEFAULTS = "kill,pause";
 
   public static final ScenarioKey<List<FaultSpec>> FAULTS =
       new ScenarioKey<List<FaultSpec>>(
@@ -102,22 +102,22 @@ public record FaultSettings(
               "partition,kill,pause",
               "Comma-separated faults to inject, or none. See 'list faults'. A fault may name a role, a node or a link, as in kill:db or slow:app-db.",
               (given, all) ->
-                  all.leavesBlank(FaultSettings.FAULTS) || isOffByDefault(all)
+                  all.isBlank(FaultSettings.FAULTS) || isOffByDefault(all)
                       ? List.of()
                       : specs(given, all),
               kinds -> kinds.isEmpty() ? NONE : kinds.toString())
-          .unusedWhere(FaultSettings::withPlan);
+          .unusedWhen(FaultSettings::unusedWithPlan);
 
   public static final ScenarioKey<Duration> EVERY =
       ScenarioKey.time(
               "every",
               "6s",
               "Interval between faults of each kind. It is lengthened if it would leave no time between faults.")
-          .unusedWhere(FaultSettings::withoutTimes);
+          .unusedWhen(FaultSettings::timingUnusedReason);
 
-  public static final ScenarioKey<Duration> FOR =
+  public static final ScenarioKey<Duration> FAULT_DURATION =
       ScenarioKey.time("fault-duration", "3s", "How long each fault lasts.")
-          .unusedWhere(FaultSettings::withoutTimes);
+          .unusedWhen(FaultSettings::timingUnusedReason);
 
   public static final ScenarioKey<Optional<EndCondition>> UNTIL =
       new ScenarioKey<Optional<EndCondition>>(
@@ -127,7 +127,7 @@ public record FaultSettings(
               "End each fault as soon as a condition holds: 'N writes' (that many more are acknowledged) or other-leader. --fault-duration is then the upper limit.",
               (given, unused) -> given.optional().map(EndCondition::parse),
               until -> until.map(EndCondition::toString).orElse(""))
-          .unusedWhere(FaultSettings::withoutTimes);
+          .unusedWhen(FaultSettings::timingUnusedReason);
 
   public static final ScenarioKey<Optional<PlanSource>> PLAN =
       new ScenarioKey<>(
@@ -139,13 +139,13 @@ public record FaultSettings(
           plan -> plan.map(source -> ScenarioKey.quoted(source.text())).orElse(""));
 
   public static final ScenarioKey<Boolean> FINAL_RESTART =
-      ScenarioKey.onOff(
+      ScenarioKey.flag(
               "final-restart",
               "Kill and restart all nodes at the end of the workload, so that damage to their files shows in the final reads.")
-          .unusedWhere(FaultSettings::withPlan);
+          .unusedWhen(FaultSettings::unusedWithPlan);
 
   public static final ScenarioKey<Boolean> WIPE_ON_RESTART =
-      ScenarioKey.onOff(
+      ScenarioKey.flag(
           "wipe-on-restart",
           "Erase the data of a killed node before restarting it. Few systems tolerate this; 'doctor --system' uses it to check that a test detects data loss.");
 
@@ -169,13 +169,13 @@ public record FaultSettings(
               "Add a fault at a system call of a simulated program, such as 'crash after fsync:db:defrag call 2 on n1'. The action is crash, power-loss, error or stall. A run's sites.txt lists the call sites. Separate several with commas.",
               (given, unused) -> parseFailpoints(given.text()),
               all -> all.isEmpty() ? "" : ScenarioKey.quoted(formatFailpoints(all)))
-          .unusedWhere(FaultSettings::withPlan);
+          .unusedWhen(FaultSettings::unusedWithPlan);
 
   static final List<ScenarioKey<?>> KEYS =
       List.of(
           FAULTS,
           EVERY,
-          FOR,
+          FAULT_DURATION,
           UNTIL,
           PLAN,
           FINAL_RESTART,
@@ -210,7 +210,7 @@ public record FaultSettings(
    * its source position is known. Faults from system files and plugins can be checked only once
    * those are loaded.
    */
-  private static List<FaultSpec> specs(GivenOptions.Given given, GivenOptions all) {
+  private static List<FaultSpec> specs(GivenOptions.RawValue given, GivenOptions all) {
     List<FaultSpec> specs = parseFaults(given.text());
     Optional<FaultSpec> custom =
         specs.stream().filter(spec -> spec.kind() instanceof CustomFault).findFirst();
@@ -241,14 +241,14 @@ public record FaultSettings(
     }
   }
 
-  private static Optional<String> withPlan(Scenario scenario) {
-    return Scenario.reason(
+  private static Optional<String> unusedWithPlan(Scenario scenario) {
+    return Scenario.reasonIf(
         scenario.faults().plan().isPresent(), "the plan (--plan) determines the faults");
   }
 
-  private static Optional<String> withoutTimes(Scenario scenario) {
+  private static Optional<String> timingUnusedReason(Scenario scenario) {
     return scenario.faults().plan().isPresent()
         ? Optional.of("the plan (--plan) determines the timing of faults")
-        : Scenario.reason(scenario.faults().kinds().isEmpty(), "there are no faults");
+        : Scenario.reasonIf(scenario.faults().kinds().isEmpty(), "there are no faults");
   }
 }

@@ -5,7 +5,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compose.ComposeFile;
-import dev.faultline.harness.scenario.GivenOptions.Given;
+import dev.faultline.harness.scenario.GivenOptions.RawValue;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.workloads.commands.CommandsWorkload;
@@ -30,23 +30,23 @@ import org.jspecify.annotations.Nullable;
  * <p>A scenario file is a flat YAML mapping. A list is equivalent to its elements separated by
  * commas.
  */
-public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
+public record GivenOptions(Map<ScenarioKey<?>, RawValue> options) {
 
   public static final GivenOptions NONE = new GivenOptions(Map.of());
 
-  private static final Path HERE = Path.of("");
+  private static final Path WORKING_DIRECTORY = Path.of("");
 
   /**
    * The value of one option.
    *
    * @param parts the elements of a list, or a single string
-   * @param where the source position: a file with line and column, or a command-line option
-   * @param beside the directory against which relative paths are resolved
+   * @param position the source position: a file with line and column, or a command-line option
+   * @param baseDirectory the directory against which relative paths are resolved
    */
-  record Given(List<String> parts, String where, Path beside) {
+  record RawValue(List<String> parts, String position, Path baseDirectory) {
 
-    Given(String text, String where) {
-      this(List.of(text), where, HERE);
+    RawValue(String text, String position) {
+      this(List.of(text), position, WORKING_DIRECTORY);
     }
 
     String text() {
@@ -58,13 +58,15 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
     }
 
     Stream<String> elements() {
-      return Arrays.stream(text().split(",")).map(String::strip).filter(one -> !one.isEmpty());
+      return Arrays.stream(text().split(","))
+          .map(String::strip)
+          .filter(element -> !element.isEmpty());
     }
 
     /** Compares the text only, not the source position. */
     @Override
     public boolean equals(@Nullable Object other) {
-      return other instanceof Given given && text().equals(given.text());
+      return other instanceof RawValue given && text().equals(given.text());
     }
 
     @Override
@@ -77,7 +79,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
      * command-line option.
      */
     Path file(String name) {
-      return beside.resolve(name).toAbsolutePath().normalize();
+      return baseDirectory.resolve(name).toAbsolutePath().normalize();
     }
   }
 
@@ -86,8 +88,8 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
   }
 
   public static GivenOptions ofOptions(Map<ScenarioKey<?>, String> options) {
-    Map<ScenarioKey<?>, Given> given = new LinkedHashMap<>();
-    options.forEach((key, text) -> given.put(key, new Given(text, "--" + key.word())));
+    Map<ScenarioKey<?>, RawValue> given = new LinkedHashMap<>();
+    options.forEach((key, text) -> given.put(key, new RawValue(text, "--" + key.word())));
     return new GivenOptions(given);
   }
 
@@ -99,7 +101,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
    */
   public static GivenOptions of(ScenarioKey<?> key, YamlNode value, Path file) {
     return new GivenOptions(
-        Map.of(key, new Given(parts(key, value), value.where(), directory(file))));
+        Map.of(key, new RawValue(parts(key, value), value.location(), directory(file))));
   }
 
   /**
@@ -118,16 +120,17 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
     return given;
   }
 
-  private static GivenOptions of(YamlNode content, String what, Path file) {
-    Map<ScenarioKey<?>, Given> options = new LinkedHashMap<>();
+  private static GivenOptions of(YamlNode content, String description, Path file) {
+    Map<ScenarioKey<?>, RawValue> options = new LinkedHashMap<>();
     for (Map.Entry<String, YamlNode.Entry> entry :
-        content.mapping(what, List.of()).entries().entrySet()) {
-      ScenarioKey<?> key = Scenario.named(entry.getKey());
+        content.mapping(description, List.of()).entries().entrySet()) {
+      ScenarioKey<?> key = Scenario.keyNamed(entry.getKey());
       YamlNode value = entry.getValue().value();
-      String where = Scenario.isOfPlugin(key) ? entry.getValue().where() : value.where();
-      if (options.put(key, new Given(parts(key, value), where, directory(file))) != null) {
+      String position = Scenario.isPluginKey(key) ? entry.getValue().location() : value.location();
+      if (options.put(key, new RawValue(parts(key, value), position, directory(file))) != null) {
         throw new UserError(
-            entry.getValue().where(), "'" + key.word() + "' is set twice; remove one of the two");
+            entry.getValue().location(),
+            "'" + key.word() + "' is set twice; remove one of the two");
       }
     }
     return new GivenOptions(options);
@@ -142,7 +145,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
   public GivenOptions withDefaultsOf(SystemChoice system) {
     return switch (system) {
       case SystemChoice.BuiltIn builtIn -> withDefaultsOf(builtIn.path(), /* isBuiltIn= */ true);
-      case SystemChoice.Described file -> withDefaultsOf(file.path(), /* isBuiltIn= */ false);
+      case SystemChoice.DefinitionFile file -> withDefaultsOf(file.path(), /* isBuiltIn= */ false);
       case SystemChoice.Composed composed -> withDefaultsOf(composed.compose());
       case SystemChoice.Registered unused -> this;
       case SystemChoice.JavaClass unused -> this;
@@ -155,7 +158,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
       return this;
     }
     try {
-      Optional<YamlNode> run = SystemFile.run(file);
+      Optional<YamlNode> run = SystemFile.runDefaults(file);
       GivenOptions all = run.isEmpty() ? this : of(run.get(), "'run'", file).overlaidWith(this);
       if (isBuiltIn
           && ClusterSettings.CLUSTER.read(all) == ClusterKind.EXISTING
@@ -167,7 +170,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
               || ClusterSettings.CLUSTER.read(all) != ClusterKind.PROCESS
               || !SystemFile.hasDirectPeers(file)
           ? all
-          : all.with(FaultSettings.FAULTS, FaultSettings.WITHOUT_LINKS);
+          : all.with(FaultSettings.FAULTS, FaultSettings.NON_NETWORK_DEFAULTS);
     } catch (IOException unused) {
       return this; // Loading the system reports the error.
     }
@@ -178,13 +181,13 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
    * workload unless the file defines a client API.
    */
   private GivenOptions withDefaultsOf(ComposeFile composed) {
-    Optional<YamlNode> run = composed.run();
+    Optional<YamlNode> run = composed.scenarioDefaults();
     GivenOptions all =
         run.isEmpty() ? this : of(run.get(), "'run'", composed.path()).overlaidWith(this);
     if (all.text(ClusterSettings.CLUSTER).isEmpty()) {
-      all = all.with(ClusterSettings.CLUSTER, ClusterKind.DOCKER.word());
+      all = all.with(ClusterSettings.CLUSTER, ClusterKind.DOCKER.label());
     }
-    if (!composed.isSpokenTo() && all.text(Workloads.WORKLOAD).isEmpty()) {
+    if (!composed.hasClientConfig() && all.text(Workloads.WORKLOAD).isEmpty()) {
       all = all.with(Workloads.WORKLOAD, CommandsWorkload.NAME);
     }
     return all;
@@ -196,7 +199,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
         value instanceof YamlNode.Items(String unused, var items) ? items : List.of(value)) {
       if (!(each instanceof YamlNode.Text(String unused2, String text))) {
         throw new UserError(
-            each.where(), "'" + key.word() + "' must be a value or a list of values");
+            each.location(), "'" + key.word() + "' must be a value or a list of values");
       }
       parts.add(text);
     }
@@ -204,17 +207,17 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
   }
 
   private static Path directory(Path file) {
-    return Objects.requireNonNullElse(file.getParent(), HERE);
+    return Objects.requireNonNullElse(file.getParent(), WORKING_DIRECTORY);
   }
 
   public GivenOptions with(ScenarioKey<?> key, String text) {
     return overlaidWith(ofOptions(Map.of(key, text)));
   }
 
-  public GivenOptions overlaidWith(GivenOptions stronger) {
-    Map<ScenarioKey<?>, Given> both = new LinkedHashMap<>(options);
-    both.putAll(stronger.options);
-    return new GivenOptions(both);
+  public GivenOptions overlaidWith(GivenOptions overrides) {
+    Map<ScenarioKey<?>, RawValue> merged = new LinkedHashMap<>(options);
+    merged.putAll(overrides.options);
+    return new GivenOptions(merged);
   }
 
   public GivenOptions without(ScenarioKey<?> key) {
@@ -223,7 +226,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
 
   /** Returns the value given for {@code key}; empty if it is missing or blank. */
   public Optional<String> text(ScenarioKey<?> key) {
-    return Optional.ofNullable(options.get(key)).flatMap(Given::optional);
+    return Optional.ofNullable(options.get(key)).flatMap(RawValue::optional);
   }
 
   /**
@@ -231,7 +234,7 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
    * file.
    */
   public Optional<String> filePosition(ScenarioKey<?> key) {
-    return Optional.ofNullable(places().get(key.word()));
+    return Optional.ofNullable(filePositions().get(key.word()));
   }
 
   /**
@@ -241,9 +244,9 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
   public List<ScenarioKey<?>> chosenKeys() {
     List<ScenarioKey<?>> chosen = new ArrayList<>();
     options.forEach((key, given) -> {
-      RunDirectory run = new RunDirectory(given.beside());
+      RunDirectory run = new RunDirectory(given.baseDirectory());
       boolean isStored =
-          given.where().contains(run.scenarioYaml().getFileName() + ":")
+          given.position().contains(run.scenarioYaml().getFileName() + ":")
               && Files.exists(run.planJson());
       if (!isStored && given.optional().isPresent() && key.isSetIn(this)) {
         chosen.add(key);
@@ -253,32 +256,32 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
   }
 
   /** Returns the file, line and column of each key that was set in a file, by key name. */
-  Map<String, String> places() {
-    Map<String, String> places = new LinkedHashMap<>();
+  Map<String, String> filePositions() {
+    Map<String, String> filePositions = new LinkedHashMap<>();
     options.forEach((key, given) -> {
-      if (!given.where().startsWith("--")) {
-        places.put(key.word(), given.where());
+      if (!given.position().startsWith("--")) {
+        filePositions.put(key.word(), given.position());
       }
     });
-    return places;
+    return filePositions;
   }
 
   /** Returns the options that are not built in, and so can belong only to plugin workloads. */
-  GivenOptions ofPlugins() {
-    return new GivenOptions(Maps.filterKeys(options, Scenario::isOfPlugin));
+  GivenOptions pluginOptions() {
+    return new GivenOptions(Maps.filterKeys(options, Scenario::isPluginKey));
   }
 
   /** Returns whether {@code key} was given without a value. */
-  boolean leavesBlank(ScenarioKey<?> key) {
-    Given given = options.get(key);
+  boolean isBlank(ScenarioKey<?> key) {
+    RawValue given = options.get(key);
     return given != null && given.text().isEmpty();
   }
 
   /** Returns the value given for {@code key}, or its default if it is missing or blank. */
-  Given given(ScenarioKey<?> key) {
-    Given given = options.get(key);
+  RawValue valueOrDefault(ScenarioKey<?> key) {
+    RawValue given = options.get(key);
     return given == null || given.text().isEmpty()
-        ? new Given(key.defaultText(), "the default of " + key.word())
+        ? new RawValue(key.defaultText(), "the default of " + key.word())
         : given;
   }
 }

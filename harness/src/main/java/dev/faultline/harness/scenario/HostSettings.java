@@ -42,7 +42,7 @@ public record HostSettings(
                   hosts.isEmpty()
                       ? ""
                       : hosts.stream().map(ScenarioKey::quoted).toList().toString())
-          .unusedWhere(HostSettings::unused);
+          .unusedWhen(HostSettings::unusedReason);
 
   static final ScenarioKey<Optional<String>> USER =
       new ScenarioKey<Optional<String>>(
@@ -52,7 +52,7 @@ public record HostSettings(
               "User to log in as. Default: from the SSH configuration.",
               (given, unused) -> given.optional().map(HostSettings::user),
               user -> user.map(ScenarioKey::quoted).orElse(""))
-          .unusedWhere(HostSettings::unused);
+          .unusedWhen(HostSettings::unusedReason);
 
   static final ScenarioKey<Optional<Path>> SSH_CONFIG =
       new ScenarioKey<Optional<Path>>(
@@ -62,13 +62,13 @@ public record HostSettings(
               "SSH configuration file to use instead of ~/.ssh/config.",
               (given, unused) -> given.optional().map(given::file),
               file -> file.map(path -> ScenarioKey.quoted(path.toString())).orElse(""))
-          .unusedWhere(HostSettings::unused);
+          .unusedWhen(HostSettings::unusedReason);
 
   public static final ScenarioKey<Boolean> SET_CLOCKS =
-      ScenarioKey.onOff(
+      ScenarioKey.flag(
               "set-clocks",
               "Allow --faults clock to change the hosts' system clocks. This affects every program on them. The clocks are restored afterwards.")
-          .unusedWhere(HostSettings::unused);
+          .unusedWhen(HostSettings::unusedReason);
 
   static final ScenarioKey<List<InetSocketAddress>> ENDPOINTS =
       new ScenarioKey<List<InetSocketAddress>>(
@@ -81,19 +81,19 @@ public record HostSettings(
                   all.isEmpty()
                       ? ""
                       : all.stream()
-                          .map(one -> ScenarioKey.quoted(NodeAddresses.text(one)))
+                          .map(address -> ScenarioKey.quoted(NodeAddresses.text(address)))
                           .toList()
                           .toString())
-          .unusedWhere(scenario ->
-              Scenario.reason(
+          .unusedWhen(scenario ->
+              Scenario.reasonIf(
                   scenario.cluster().kind() != ClusterKind.EXISTING,
                   "it requires --cluster existing"));
 
   public static final List<ScenarioKey<?>> KEYS =
       List.of(HOSTS, USER, SSH_CONFIG, SET_CLOCKS, ENDPOINTS);
 
-  private static Optional<String> unused(Scenario scenario) {
-    return Scenario.reason(
+  private static Optional<String> unusedReason(Scenario scenario) {
+    return Scenario.reasonIf(
         scenario.cluster().kind() != ClusterKind.SSH, "it requires --cluster ssh");
   }
 
@@ -104,12 +104,12 @@ public record HostSettings(
     return name;
   }
 
-  private static List<String> hosts(GivenOptions.Given given) {
+  private static List<String> hosts(GivenOptions.RawValue given) {
     List<String> hosts = new ArrayList<>();
     given
         .elements()
-        .forEach(
-            name -> hosts.addAll(name.contains("/") ? listed(given.file(name)) : List.of(name)));
+        .forEach(name ->
+            hosts.addAll(name.contains("/") ? readHostsFile(given.file(name)) : List.of(name)));
     LinkedHashSet<String> seen = new LinkedHashSet<>();
     for (String host : hosts) {
       if (!HOST.matcher(host).matches()) {
@@ -124,7 +124,7 @@ public record HostSettings(
   }
 
   /** Reads a file with one host per line, such as Jepsen's {@code nodes}. */
-  private static List<String> listed(Path file) {
+  private static List<String> readHostsFile(Path file) {
     try {
       List<String> names =
           TextFile.read(file)
@@ -137,7 +137,7 @@ public record HostSettings(
       }
       return names;
     } catch (NoSuchFileException unused) {
-      throw new IllegalArgumentException(TextFile.missing(file));
+      throw new IllegalArgumentException(TextFile.notFoundMessage(file));
     } catch (IOException e) {
       throw new IllegalArgumentException(file + " cannot be read: " + e.getMessage(), e);
     }

@@ -10,7 +10,8 @@ import java.util.Optional;
  * The client load of a run: the number of clients, their request rate, the duration, and the
  * request timeout.
  *
- * @param skipped the types of operation, by their name in the history, that clients do not send
+ * @param skippedOperations the types of operation, by their name in the history, that clients do
+ *     not send
  * @param commands the directory of test commands that replace the clients, if any
  */
 public record LoadSettings(
@@ -19,10 +20,10 @@ public record LoadSettings(
     double rate,
     Duration duration,
     Duration timeout,
-    List<String> skipped,
+    List<String> skippedOperations,
     Optional<Path> commands) {
 
-  private static final int MAX_PROCESSES = 1_000;
+  private static final int MAX_CLIENTS = 1_000;
 
   public static final ScenarioKey<Integer> CONCURRENCY =
       new ScenarioKey<>(
@@ -30,7 +31,7 @@ public record LoadSettings(
           "N",
           "4n",
           "Number of concurrent clients. With the suffix n, the number per node.",
-          (given, all) -> processes(given.text(), ClusterSettings.NODES.read(all)),
+          (given, all) -> parseConcurrency(given.text(), ClusterSettings.NODES.read(all)),
           String::valueOf);
 
   public static final ScenarioKey<ClientRouting> CLIENTS =
@@ -40,7 +41,7 @@ public record LoadSettings(
           ClientRouting.PINNED,
           "How clients choose a node: pinned (always the same one) or roaming (the next one after an error).",
           ClientRouting.values(),
-          ClientRouting::word);
+          ClientRouting::label);
 
   public static final ScenarioKey<Double> RATE =
       new ScenarioKey<>(
@@ -79,19 +80,19 @@ public record LoadSettings(
   static final List<ScenarioKey<?>> KEYS =
       List.of(CONCURRENCY, CLIENTS, RATE, DURATION, TIMEOUT, SKIP_OPERATIONS, COMMANDS);
 
-  private static int processes(String text, int nodes) {
+  private static int parseConcurrency(String text, int nodes) {
     boolean perNode = text.endsWith("n");
     String digits = perNode ? text.substring(0, text.length() - 1) : text;
     if (!digits.matches("\\d{1,4}")) {
       throw new IllegalArgumentException(
           "'" + text + "' is not a number of clients; write 10, or 2n for two per node");
     }
-    int processes = Integer.parseInt(digits) * (perNode ? nodes : 1);
-    if (processes < 1 || processes > MAX_PROCESSES) {
+    int clients = Integer.parseInt(digits) * (perNode ? nodes : 1);
+    if (clients < 1 || clients > MAX_CLIENTS) {
       throw new IllegalArgumentException(
-          "the number of clients must be between 1 and " + MAX_PROCESSES + ", not " + processes);
+          "the number of clients must be between 1 and " + MAX_CLIENTS + ", not " + clients);
     }
-    return processes;
+    return clients;
   }
 
   private static double rate(String text) {

@@ -37,7 +37,7 @@ public sealed interface PlanSource {
   record Inline(FaultPlan plan) implements PlanSource {
     @Override
     public String text() {
-      return new PlanJson().writeInLine(plan);
+      return new PlanJson().writeSingleLine(plan);
     }
   }
 
@@ -48,9 +48,9 @@ public sealed interface PlanSource {
       try {
         return new PlanJson().read(TextFile.read(file), text());
       } catch (PlanException e) {
-        throw new UserError("plan", e.advice());
+        throw new UserError("plan", e.messageWithRemedy());
       } catch (NoSuchFileException unused) {
-        throw new UserError("plan", TextFile.missing(file));
+        throw new UserError("plan", TextFile.notFoundMessage(file));
       } catch (TextFile.UnreadableException e) {
         throw new UserError("plan", String.valueOf(e.getMessage()));
       } catch (IOException e) {

@@ -16,26 +16,26 @@ final class ProgramArguments {
   private static final String NAME = "[A-Za-z_][\\w.-]*=";
   private static final Pattern SETTING = Pattern.compile(NAME + ".*");
   private static final Pattern SETTINGS = Pattern.compile(NAME + "[^=]*(," + NAME + "[^=]*)*");
-  private static final Pattern BEFORE_SETTING = Pattern.compile(",(?=" + NAME + ")");
+  private static final Pattern SETTING_SEPARATOR = Pattern.compile(",(?=" + NAME + ")");
 
   private ProgramArguments() {}
 
   static List<String> split(String text) {
-    List<String> words = text.isBlank() ? List.of() : List.of(text.strip().split("\\s+"));
+    List<String> tokens = text.isBlank() ? List.of() : List.of(text.strip().split("\\s+"));
     List<String> arguments = new ArrayList<>();
-    for (int i = 0; i < words.size(); i++) {
-      String word = words.get(i);
-      boolean isValueOfFlag = i > 0 && words.get(i - 1).matches("-[^=]*");
-      if (isValueOfFlag || !SETTINGS.matcher(word).matches()) {
-        arguments.add(word);
+    for (int i = 0; i < tokens.size(); i++) {
+      String token = tokens.get(i);
+      boolean isValueOfFlag = i > 0 && tokens.get(i - 1).matches("-[^=]*");
+      if (isValueOfFlag || !SETTINGS.matcher(token).matches()) {
+        arguments.add(token);
         continue;
       }
-      if (word.endsWith(",")
-          && i + 1 < words.size()
-          && SETTING.matcher(words.get(i + 1)).matches()) {
-        word = word.substring(0, word.length() - 1); // As in "a=1, b=2".
+      if (token.endsWith(",")
+          && i + 1 < tokens.size()
+          && SETTING.matcher(tokens.get(i + 1)).matches()) {
+        token = token.substring(0, token.length() - 1); // As in "a=1, b=2".
       }
-      arguments.addAll(List.of(BEFORE_SETTING.split(word)));
+      arguments.addAll(List.of(SETTING_SEPARATOR.split(token)));
     }
     return List.copyOf(arguments);
   }

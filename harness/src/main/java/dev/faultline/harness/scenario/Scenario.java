@@ -36,29 +36,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param values the value of each built-in key, by its name
  * @param system the resolved value of {@code --system}. It does not affect equality
- * @param ofPlugins the options that only workloads in plugins define
- * @param places the file position of each key, for errors that are detected later. It does not
- *     affect equality
- * @param provisional the options to resolve again in {@link #withInspectedImages}; empty if the
- *     nodes are final
+ * @param pluginOptions the options that only workloads in plugins define
+ * @param filePositions the file position of each key, for errors that are detected later. It does
+ *     not affect equality
+ * @param provisionalOptions the options to resolve again in {@link #withInspectedImages}; empty if
+ *     the nodes are final
  */
 public record Scenario(
     Map<String, Object> values,
     SystemChoice system,
-    GivenOptions ofPlugins,
-    Map<String, String> places,
-    Optional<GivenOptions> provisional) {
+    GivenOptions pluginOptions,
+    Map<String, String> filePositions,
+    Optional<GivenOptions> provisionalOptions) {
 
   /** Assumes that every image is a server, which keeps as many services as possible as nodes. */
   private static final ComposeFile.Images UNINSPECTED =
       new ComposeFile.Images() {
         @Override
-        public boolean openPorts(Service service) {
+        public boolean exposesPorts(Service service) {
           return true;
         }
 
         @Override
-        public boolean haveCommands(Service service) {
+        public boolean hasTestCommands(Service service) {
           return false;
         }
       };
@@ -66,7 +66,7 @@ public record Scenario(
   /** Matches a name that needs no quotes in YAML. */
   private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._+-]*");
 
-  private static final Pattern NAME_IN_ANY_SCRIPT = Pattern.compile("[^\\p{Cc}/\\\\]{1,100}");
+  private static final Pattern VALID_NAME = Pattern.compile("[^\\p{Cc}/\\\\]{1,100}");
 
   public static final ScenarioKey<String> NAME =
       new ScenarioKey<>(
@@ -108,14 +108,14 @@ public record Scenario(
               FaultSettings.KEYS.stream(),
               UpgradeSettings.KEYS.stream(),
               ChaosSettings.KEYS.stream(),
-              ClusterSettings.TIMES.stream(),
+              ClusterSettings.TIMING_KEYS.stream(),
               Stream.of(START_TIMEOUT, RECOVERY, CHECK_TIME),
               SimulatorFaultOptions.KEYS.stream(),
               Stream.of(SEED))
           .<ScenarioKey<?>>flatMap(keys -> keys)
           .toList();
 
-  private static final Map<String, ScenarioKey<?>> BY_WORD =
+  private static final Map<String, ScenarioKey<?>> KEYS_BY_NAME =
       KEYS.stream()
           .collect(
               Collectors.toMap(
@@ -131,14 +131,14 @@ public record Scenario(
 
   /** Returns all keys, grouped under the headings that help uses. */
   public static SequencedMap<String, List<ScenarioKey<?>>> keysBySubject() {
-    List<ScenarioKey<?>> ofClients = new ArrayList<>(List.of(Workloads.WORKLOAD));
-    ofClients.addAll(LoadSettings.KEYS);
-    List<ScenarioKey<?>> ofCluster = new ArrayList<>(ClusterSettings.KEYS);
-    ofCluster.removeAll(HostSettings.KEYS);
-    ofCluster.addAll(ClusterSettings.TIMES);
+    List<ScenarioKey<?>> clientKeys = new ArrayList<>(List.of(Workloads.WORKLOAD));
+    clientKeys.addAll(LoadSettings.KEYS);
+    List<ScenarioKey<?>> clusterKeys = new ArrayList<>(ClusterSettings.KEYS);
+    clusterKeys.removeAll(HostSettings.KEYS);
+    clusterKeys.addAll(ClusterSettings.TIMING_KEYS);
     SequencedMap<String, List<ScenarioKey<?>>> subjects = new LinkedHashMap<>();
-    subjects.put("System and cluster", List.copyOf(ofCluster));
-    subjects.put("Clients", List.copyOf(ofClients));
+    subjects.put("System and cluster", List.copyOf(clusterKeys));
+    subjects.put("Clients", List.copyOf(clientKeys));
     subjects.put(
         "Fault injection",
         Stream.of(FaultSettings.KEYS, UpgradeSettings.KEYS, ChaosSettings.KEYS)
@@ -148,39 +148,42 @@ public record Scenario(
     subjects.put("Simulation", SimulatorFaultOptions.KEYS);
     subjects.put("SSH hosts and existing clusters", HostSettings.KEYS);
     subjects.put(
-        "Workload options", Workloads.keys().filter(key -> !ofClients.contains(key)).toList());
+        "Workload options", Workloads.keys().filter(key -> !clientKeys.contains(key)).toList());
     return subjects;
   }
 
-  public static Optional<ScenarioKey<?>> key(String word) {
-    return NearestName.spelled(StoredNames.documentedKey(word), BY_WORD.keySet()).map(BY_WORD::get);
+  public static Optional<ScenarioKey<?>> key(String name) {
+    return NearestName.matchNormalized(StoredNames.documentedKey(name), KEYS_BY_NAME.keySet())
+        .map(KEYS_BY_NAME::get);
   }
 
   /**
-   * Returns the key called {@code word}. An unknown key is assumed to belong to a plugin workload,
+   * Returns the key called {@code name}. An unknown key is assumed to belong to a plugin workload,
    * and is rejected later if no loaded plugin defines it.
    */
-  public static ScenarioKey<?> named(String word) {
-    return key(word).orElseGet(() -> ScenarioKey.ofPlugin(word));
+  public static ScenarioKey<?> keyNamed(String name) {
+    return key(name).orElseGet(() -> ScenarioKey.ofPlugin(name));
   }
 
   /** Returns whether {@code key} is not built in, and so can belong only to a plugin workload. */
-  static boolean isOfPlugin(ScenarioKey<?> key) {
-    return !BY_WORD.containsKey(key.word());
+  static boolean isPluginKey(ScenarioKey<?> key) {
+    return !KEYS_BY_NAME.containsKey(key.word());
   }
 
   /**
-   * Applies the system's defaults, and then the general ones, to {@code asked}. This only reads
+   * Applies the system's defaults, and then the general ones, to {@code requested}. This only reads
    * files: it never contacts Docker, a registry or a host.
    *
    * @throws UserError if a value is invalid, or two values conflict
    */
-  public static Scenario resolve(GivenOptions asked) {
-    String name = ClusterSettings.SYSTEM.read(asked);
-    SystemChoice system = SystemChoice.of(name, asked);
-    GivenOptions given = asked.withDefaultsOf(system);
+  public static Scenario resolve(GivenOptions requested) {
+    String name = ClusterSettings.SYSTEM.read(requested);
+    SystemChoice system = SystemChoice.of(name, requested);
+    GivenOptions given = requested.withDefaultsOf(system);
     if (system instanceof SystemChoice.Composed
-        && !given.text(ClusterSettings.ARGUMENTS).equals(asked.text(ClusterSettings.ARGUMENTS))) {
+        && !given
+            .text(ClusterSettings.ARGUMENTS)
+            .equals(requested.text(ClusterSettings.ARGUMENTS))) {
       system = SystemChoice.of(name, given); // The file's run defaults set its variables.
     }
     if (system instanceof SystemChoice.Composed(ComposeFile compose)
@@ -197,7 +200,7 @@ public record Scenario(
   /** Makes a number of clients per node, such as {@code 4n}, count only nodes that get clients. */
   private static GivenOptions withClientsPerClientNode(GivenOptions given, SystemChoice system) {
     List<String> nodes = ClusterSettings.SERVICES.read(given);
-    String clients = given.given(LoadSettings.CONCURRENCY).text();
+    String clients = given.valueOrDefault(LoadSettings.CONCURRENCY).text();
     if (nodes.isEmpty() || !clients.matches("[1-9]\\d?n")) {
       return given;
     }
@@ -217,10 +220,11 @@ public record Scenario(
    * pull them, so call this only after all options have been validated.
    */
   public Scenario withInspectedImages(ComposeFile.Images images) {
-    if (provisional.isEmpty() || !(system instanceof SystemChoice.Composed(ComposeFile compose))) {
+    if (provisionalOptions.isEmpty()
+        || !(system instanceof SystemChoice.Composed(ComposeFile compose))) {
       return this;
     }
-    GivenOptions given = provisional.get().with(SEED, seed().toString());
+    GivenOptions given = provisionalOptions.get().with(SEED, seed().toString());
     return read(withServices(given, compose.nodes(images)), system, Optional.empty());
   }
 
@@ -232,9 +236,9 @@ public record Scenario(
     return new Scenario(
         changed,
         system,
-        ofPlugins,
-        places,
-        provisional.map(given -> given.with(FaultSettings.PLAN, source.text())));
+        pluginOptions,
+        filePositions,
+        provisionalOptions.map(given -> given.with(FaultSettings.PLAN, source.text())));
   }
 
   private static GivenOptions withServices(GivenOptions given, List<String> services) {
@@ -242,16 +246,17 @@ public record Scenario(
   }
 
   private static Scenario read(
-      GivenOptions options, SystemChoice system, Optional<GivenOptions> provisional) {
+      GivenOptions options, SystemChoice system, Optional<GivenOptions> provisionalOptions) {
     GivenOptions given = withClientsPerClientNode(options, system);
     Map<String, Object> values = new HashMap<>();
     for (ScenarioKey<?> key : KEYS) {
       values.put(key.word(), key.read(given));
     }
     Scenario scenario =
-        new Scenario(values, system, given.ofPlugins(), given.places(), provisional);
-    if (!scenario.ofPlugins.options().isEmpty() && scenario.cluster().plugins().isEmpty()) {
-      WorkloadCatalog.ofClassPath().refuseUnknown(scenario.ofPlugins);
+        new Scenario(
+            values, system, given.pluginOptions(), given.filePositions(), provisionalOptions);
+    if (!scenario.pluginOptions.options().isEmpty() && scenario.cluster().plugins().isEmpty()) {
+      WorkloadCatalog.ofClassPath().rejectUnknownKeys(scenario.pluginOptions);
     }
     return scenario;
   }
@@ -263,7 +268,7 @@ public record Scenario(
    */
   public static String checkedName(String name) {
     String composed = Normalizer.normalize(name, Normalizer.Form.NFC);
-    if (!NAME_IN_ANY_SCRIPT.matcher(composed).matches()) {
+    if (!VALID_NAME.matcher(composed).matches()) {
       throw new IllegalArgumentException(
           "'"
               + name
@@ -272,7 +277,7 @@ public record Scenario(
     return composed;
   }
 
-  static Optional<String> reason(boolean holds, String reason) {
+  static Optional<String> reasonIf(boolean holds, String reason) {
     return holds ? Optional.of(reason) : Optional.empty();
   }
 
@@ -285,36 +290,36 @@ public record Scenario(
    * workloads.
    */
   public List<ScenarioKey<?>> allKeys() {
-    return Stream.concat(KEYS.stream(), ofPlugins.options().keySet().stream()).toList();
+    return Stream.concat(KEYS.stream(), pluginOptions.options().keySet().stream()).toList();
   }
 
-  Scenario with(GivenOptions others) {
-    return new Scenario(values, system, others, places, provisional);
+  Scenario withPluginOptions(GivenOptions others) {
+    return new Scenario(values, system, others, filePositions, provisionalOptions);
   }
 
-  /** Returns {@code mistake} with the file position of its key, if that key was set in a file. */
-  public UserError placed(UserError mistake) {
-    String place = places.get(mistake.where());
-    return place == null ? mistake : new UserError(place, mistake.what());
+  /** Returns {@code error} with the file position of its key, if that key was set in a file. */
+  public UserError withFilePosition(UserError error) {
+    String position = filePositions.get(error.location());
+    return position == null ? error : new UserError(position, error.problem());
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Scenario scenario
         && values.equals(scenario.values)
-        && ofPlugins.equals(scenario.ofPlugins);
+        && pluginOptions.equals(scenario.pluginOptions);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(values, ofPlugins);
+    return Objects.hash(values, pluginOptions);
   }
 
   /** Returns the value of an option of a built-in or plugin workload. */
   <T> T option(Option<T> option) {
     return Workloads.have(option)
         ? value(StoredNames.documentedKey(option.name()))
-        : ScenarioKey.of(option).read(ofPlugins);
+        : ScenarioKey.of(option).read(pluginOptions);
   }
 
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Stored by this same key.
@@ -371,7 +376,7 @@ public record Scenario(
     return new FaultSettings(
         get(FaultSettings.FAULTS),
         get(FaultSettings.EVERY),
-        get(FaultSettings.FOR),
+        get(FaultSettings.FAULT_DURATION),
         get(FaultSettings.UNTIL),
         get(FaultSettings.PLAN),
         get(FaultSettings.FINAL_RESTART),
@@ -393,7 +398,7 @@ public record Scenario(
     return get(START_TIMEOUT);
   }
 
-  public Duration recovery() {
+  public Duration recoveryTimeout() {
     return get(RECOVERY);
   }
 
@@ -402,7 +407,7 @@ public record Scenario(
   }
 
   /** Returns the simulator settings that add to or override what the seed determines. */
-  public SimulatorFaultOptions world() {
+  public SimulatorFaultOptions simulatorFaults() {
     return new SimulatorFaultOptions(
         get(SimulatorFaultOptions.WITH),
         get(SimulatorFaultOptions.WITHOUT),
@@ -417,7 +422,7 @@ public record Scenario(
   /**
    * Returns a warning for each key in {@code given} that has no effect because of another option.
    */
-  public List<String> unused(Collection<ScenarioKey<?>> given) {
+  public List<String> unusedWarnings(Collection<ScenarioKey<?>> given) {
     return given.stream()
         .flatMap(key ->
             key.unused().apply(this).stream()
@@ -432,22 +437,22 @@ public record Scenario(
 
   /** Returns the YAML lines of this scenario, omitting keys that have no effect on it. */
   public Stream<String> usedLines() {
-    List<ScenarioKey<?>> ofWorkloads = Workloads.options();
+    List<ScenarioKey<?>> workloadKeys = Workloads.options();
     Set<String> known = WorkloadCatalog.optionsOf(this);
     return yaml(KEYS.stream()
             .filter(key -> key.unused().apply(this).isEmpty())
-            .filter(key -> !ofWorkloads.contains(key) || known.contains(key.word()))
+            .filter(key -> !workloadKeys.contains(key) || known.contains(key.word()))
             .map(this::line))
         .lines();
   }
 
   private String yaml(Stream<String> lines) {
-    Stream<String> more =
-        ofPlugins.options().entrySet().stream()
+    Stream<String> pluginLines =
+        pluginOptions.options().entrySet().stream()
             .sorted(Comparator.comparing(entry -> entry.getKey().word()))
             .map(entry ->
                 entry.getKey() + ": " + ScenarioKey.quoted(entry.getValue().text()) + "\n");
-    return Stream.concat(lines, more).collect(Collectors.joining());
+    return Stream.concat(lines, pluginLines).collect(Collectors.joining());
   }
 
   private <T> String storedLine(ScenarioKey<T> key) {

@@ -18,7 +18,7 @@ import java.util.function.Function;
  * A key of scenario files, which is also a command-line option. Immutable.
  *
  * @param word its name, without dashes in front
- * @param argument the placeholder for its value in help
+ * @param placeholder the placeholder for its value in help
  * @param defaultText its default; empty if there is none, or if the description explains it
  * @param description what it means, in sentences
  * @param unused returns why a scenario ignores it, or empty if the scenario uses it
@@ -26,7 +26,7 @@ import java.util.function.Function;
  */
 public record ScenarioKey<T>(
     String word,
-    String argument,
+    String placeholder,
     String defaultText,
     String description,
     Reader<T> reader,
@@ -34,7 +34,7 @@ public record ScenarioKey<T>(
     Function<Scenario, Optional<String>> unused) {
 
   /** The help placeholder for the value of a boolean flag. */
-  private static final String ON_OFF = "true|false";
+  private static final String FLAG_PLACEHOLDER = "true|false";
 
   @FunctionalInterface
   interface Reader<T> {
@@ -45,30 +45,30 @@ public record ScenarioKey<T>(
      * @param all all given options, for a value that depends on another one
      * @throws IllegalArgumentException if the value is invalid; the message explains why
      */
-    T read(GivenOptions.Given given, GivenOptions all);
+    T read(GivenOptions.RawValue given, GivenOptions all);
   }
 
   /**
    * Creates a key that is never reported as ignored.
    *
-   * @param argument the placeholder for its value in help
+   * @param placeholder the placeholder for its value in help
    * @param defaultText the default value; empty if the default is computed
    * @param writer formats a value as YAML; returns an empty string to omit the key
    */
   ScenarioKey(
-      String word,
-      String argument,
+      String name,
+      String placeholder,
       String defaultText,
       String description,
       Reader<T> reader,
       Function<T, String> writer) {
-    this(word, argument, defaultText, description, reader, writer, unused -> Optional.empty());
+    this(name, placeholder, defaultText, description, reader, writer, unused -> Optional.empty());
   }
 
   /** Deserializes a key of a stored JSON map. */
   @JsonCreator
-  static ScenarioKey<?> named(String word) {
-    return Scenario.named(word);
+  static ScenarioKey<?> named(String name) {
+    return Scenario.keyNamed(name);
   }
 
   static <T> ScenarioKey<T> of(Option<T> option) {
@@ -85,25 +85,25 @@ public record ScenarioKey<T>(
    * Returns the key for an option that no built-in workload has. Its value remains a string, which
    * a plugin workload parses.
    */
-  static ScenarioKey<String> ofPlugin(String word) {
+  static ScenarioKey<String> ofPlugin(String name) {
     return new ScenarioKey<>(
-        word, "", "", "", (given, unused) -> given.text(), ScenarioKey::quoted);
+        name, "", "", "", (given, unused) -> given.text(), ScenarioKey::quoted);
   }
 
-  static ScenarioKey<Optional<String>> text(String word, String argument, String description) {
+  static ScenarioKey<Optional<String>> text(String name, String placeholder, String description) {
     return new ScenarioKey<>(
-        word,
-        argument,
+        name,
+        placeholder,
         "",
         description,
         (given, unused) -> given.optional(),
         text -> text.map(ScenarioKey::quoted).orElse(""));
   }
 
-  static ScenarioKey<Boolean> onOff(String word, String description) {
+  static ScenarioKey<Boolean> flag(String name, String description) {
     return new ScenarioKey<>(
-        word,
-        ON_OFF,
+        name,
+        FLAG_PLACEHOLDER,
         "",
         description,
         (given, unused) ->
@@ -117,16 +117,16 @@ public record ScenarioKey<T>(
         on -> on ? "true" : "");
   }
 
-  static ScenarioKey<Duration> time(String word, String defaultText, String description) {
+  static ScenarioKey<Duration> time(String name, String defaultText, String description) {
     return new ScenarioKey<>(
-        word,
+        name,
         "TIME",
         defaultText,
         description,
         (given, unused) -> {
           Duration time = HumanDuration.parse(given.text());
           if (time.isZero()) {
-            throw new IllegalArgumentException("'" + word + "' must be greater than zero");
+            throw new IllegalArgumentException("'" + name + "' must be greater than zero");
           }
           return time;
         },
@@ -134,25 +134,25 @@ public record ScenarioKey<T>(
   }
 
   static <T> ScenarioKey<T> choice(
-      String word,
-      String argument,
-      T standard,
+      String keyName,
+      String placeholder,
+      T defaultValue,
       String description,
-      T[] among,
+      T[] choices,
       Function<T, String> name) {
     return new ScenarioKey<>(
-        word,
-        argument,
-        name.apply(standard),
+        keyName,
+        placeholder,
+        name.apply(defaultValue),
         description,
-        (given, unused) -> choose(given.text(), among, name),
+        (given, unused) -> choose(given.text(), choices, name),
         name);
   }
 
-  public static <T> T choose(String text, T[] among, Function<T, String> name) {
-    List<String> names = Arrays.stream(among).map(name).toList();
-    return NearestName.spelled(text, names)
-        .map(spelled -> among[names.indexOf(spelled)])
+  public static <T> T choose(String text, T[] choices, Function<T, String> name) {
+    List<String> names = Arrays.stream(choices).map(name).toList();
+    return NearestName.matchNormalized(text, names)
+        .map(match -> choices[names.indexOf(match)])
         .orElseThrow(() ->
             new IllegalArgumentException(
                 "'%s' is not one of %s%s"
@@ -169,8 +169,8 @@ public record ScenarioKey<T>(
    *
    * @param unused returns why a scenario ignores the key, or empty if the scenario uses it
    */
-  ScenarioKey<T> unusedWhere(Function<Scenario, Optional<String>> unused) {
-    return new ScenarioKey<>(word, argument, defaultText, description, reader, writer, unused);
+  ScenarioKey<T> unusedWhen(Function<Scenario, Optional<String>> unused) {
+    return new ScenarioKey<>(word, placeholder, defaultText, description, reader, writer, unused);
   }
 
   /** Returns the description, followed by the default if there is one. */
@@ -181,8 +181,8 @@ public record ScenarioKey<T>(
   }
 
   /** Returns whether this is a flag, which can be given without a value. */
-  public boolean isOnOff() {
-    return argument.equals(ON_OFF);
+  public boolean isFlag() {
+    return placeholder.equals(FLAG_PLACEHOLDER);
   }
 
   /**
@@ -190,7 +190,7 @@ public record ScenarioKey<T>(
    * renamed, and is then accepted as an alias.
    */
   @JsonKey
-  public String storedWord() {
+  public String storedName() {
     return StoredNames.storedKey(word);
   }
 
@@ -214,13 +214,13 @@ public record ScenarioKey<T>(
   }
 
   T read(GivenOptions all) {
-    GivenOptions.Given given = all.given(this);
+    GivenOptions.RawValue given = all.valueOrDefault(this);
     try {
       return reader.read(given, all);
     } catch (IllegalArgumentException e) {
-      throw new UserError(given.where(), String.valueOf(e.getMessage()));
+      throw new UserError(given.position(), String.valueOf(e.getMessage()));
     } catch (PlanException e) {
-      throw new UserError(given.where(), e.advice());
+      throw new UserError(given.position(), e.messageWithRemedy());
     }
   }
 
@@ -235,7 +235,7 @@ public record ScenarioKey<T>(
   /** Like {@link #line}, with the names that stored results use. */
   String storedLine(T value) {
     String text = writer.apply(value);
-    return text.isEmpty() ? "" : storedWord() + ": " + storedText(text) + "\n";
+    return text.isEmpty() ? "" : storedName() + ": " + storedText(text) + "\n";
   }
 
   /** Compares keys by name only. */

@@ -11,27 +11,27 @@ import java.util.stream.Collectors;
 
 /** Simulator settings that add to or override what the seed determines. */
 public record SimulatorFaultOptions(
-    List<SimulatorFault> added,
-    List<SimulatorFault> spared,
+    List<SimulatorFault> enabled,
+    List<SimulatorFault> disabled,
     List<Branch> branches,
-    List<SimulatorFeature> always) {
+    List<SimulatorFeature> forcedFeatures) {
 
   public static final ScenarioKey<List<SimulatorFault>> WITH =
-      ofWorld(
+      simulatorListKey(
           "with",
           "FAULTS",
           "Enable optional simulator faults: "
-              + words(SimulatorFault.OPT_IN)
+              + labels(SimulatorFault.OPT_IN)
               + ". See 'list simulator-faults'.",
           text ->
               ScenarioKey.choose(
                   StoredNames.documentedFaults(text),
                   SimulatorFault.OPT_IN.toArray(SimulatorFault[]::new),
-                  SimulatorFault::word),
-          SimulatorFault::word);
+                  SimulatorFault::label),
+          SimulatorFault::label);
 
   public static final ScenarioKey<List<SimulatorFault>> WITHOUT =
-      ofWorld(
+      simulatorListKey(
           "without",
           "FAULTS",
           "Disable simulator faults, such as power-loss. See 'list simulator-faults'.",
@@ -39,11 +39,11 @@ public record SimulatorFaultOptions(
               ScenarioKey.choose(
                   StoredNames.documentedFaults(text),
                   SimulatorFault.values(),
-                  SimulatorFault::word),
-          SimulatorFault::word);
+                  SimulatorFault::label),
+          SimulatorFault::label);
 
   public static final ScenarioKey<List<Branch>> BRANCH =
-      ofWorld(
+      simulatorListKey(
           "branch",
           "TIME@SEED",
           "Replay the seed up to TIME, then reseed with SEED. Hunts use this to explore variations of a run.",
@@ -51,12 +51,12 @@ public record SimulatorFaultOptions(
           Branch::toString);
 
   public static final ScenarioKey<List<SimulatorFeature>> ALWAYS =
-      ofWorld(
+      simulatorListKey(
           "always",
           "FEATURES",
           "Simulate background-faults or write-tracking for an unmodified server even if the fault plan does not need them. Set by shrink.",
-          text -> ScenarioKey.choose(text, SimulatorFeature.values(), SimulatorFeature::word),
-          SimulatorFeature::word);
+          text -> ScenarioKey.choose(text, SimulatorFeature.values(), SimulatorFeature::label),
+          SimulatorFeature::label);
 
   public static final ScenarioKey<Optional<ProgramKind>> SIMULATED_AS =
       new ScenarioKey<Optional<ProgramKind>>(
@@ -70,32 +70,32 @@ public record SimulatorFaultOptions(
                       .map(text ->
                           ScenarioKey.choose(text, ProgramKind.values(), ProgramKind::word)),
               kind -> kind.map(ProgramKind::word).orElse(""))
-          .unusedWhere(SimulatorFaultOptions::unlessSimulated);
+          .unusedWhen(SimulatorFaultOptions::unlessSimulated);
 
   static final List<ScenarioKey<?>> KEYS = List.of(WITH, WITHOUT, BRANCH, ALWAYS, SIMULATED_AS);
 
   private static Optional<String> unlessSimulated(Scenario scenario) {
-    return Scenario.reason(
+    return Scenario.reasonIf(
         scenario.cluster().kind() != ClusterKind.SIMULATED, "it requires --cluster simulated");
   }
 
-  private static String words(List<SimulatorFault> faults) {
-    return faults.stream().map(SimulatorFault::word).collect(Collectors.joining(", "));
+  private static String labels(List<SimulatorFault> faults) {
+    return faults.stream().map(SimulatorFault::label).collect(Collectors.joining(", "));
   }
 
-  private static <T> ScenarioKey<List<T>> ofWorld(
-      String word,
+  private static <T> ScenarioKey<List<T>> simulatorListKey(
+      String name,
       String argument,
       String description,
       Function<String, T> reader,
       Function<T, String> writer) {
     return new ScenarioKey<List<T>>(
-            word,
+            name,
             argument,
             "",
             description,
             (given, unused) -> given.elements().map(reader).distinct().toList(),
             all -> all.isEmpty() ? "" : all.stream().map(writer).toList().toString())
-        .unusedWhere(SimulatorFaultOptions::unlessSimulated);
+        .unusedWhen(SimulatorFaultOptions::unlessSimulated);
   }
 }

@@ -24,13 +24,13 @@ public enum SimulatorFeature {
     return switch (this) {
       case BACKGROUND_FAULTS -> !plan.kinds().stream().allMatch(StandardFault.UPGRADE::equals);
       case WRITE_TRACKING ->
-          plan.needs(nodes).contains(Capability.DISK)
-              || plan.needs(nodes).contains(Capability.FAILPOINTS);
+          plan.requiredCapabilities(nodes).contains(Capability.DISK)
+              || plan.requiredCapabilities(nodes).contains(Capability.FAILPOINTS);
     };
   }
 
   /** Returns the name that {@code --always} uses. */
-  public String word() {
+  public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -28,7 +28,7 @@ final class StoredNames {
   private static final ImmutableBiMap<String, String> SIMULATOR_FAULTS =
       Arrays.stream(SimulatorFault.values())
           .collect(
-              ImmutableBiMap.toImmutableBiMap(SimulatorFault::storedWord, SimulatorFault::word));
+              ImmutableBiMap.toImmutableBiMap(SimulatorFault::storedName, SimulatorFault::label));
 
   private static final Pattern NAME = Pattern.compile("[\\w-]+");
 
@@ -57,6 +57,6 @@ final class StoredNames {
   }
 
   private static String translate(String name, Map<String, String> names) {
-    return NearestName.spelled(name, names.keySet()).map(names::get).orElse(name);
+    return NearestName.matchNormalized(name, names.keySet()).map(names::get).orElse(name);
   }
 }

@@ -79,7 +79,7 @@ public sealed interface SystemChoice {
   }
 
   /** A system file, which may not exist. */
-  record Described(Path path) implements UserFile {}
+  record DefinitionFile(Path path) implements UserFile {}
 
   /** A Docker Compose file, already parsed. */
   record Composed(ComposeFile compose) implements UserFile {
@@ -99,12 +99,12 @@ public sealed interface SystemChoice {
    * @throws UserError if the file is not valid YAML, or is an invalid Compose file
    */
   static SystemChoice of(String system, GivenOptions options) {
-    if (SystemFile.isNamedBy(system)) {
+    if (SystemFile.isFilePath(system)) {
       Path path = Path.of(system);
       try {
         return ComposeFile.readIfCompose(path, ClusterSettings.ARGUMENTS.read(options))
             .<SystemChoice>map(Composed::new)
-            .orElseGet(() -> new Described(path));
+            .orElseGet(() -> new DefinitionFile(path));
       } catch (IOException e) {
         return new Unreadable(path, e);
       }

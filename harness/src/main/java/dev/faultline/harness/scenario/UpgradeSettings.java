@@ -20,13 +20,13 @@ public record UpgradeSettings(Optional<String> target, Rollback rollback) {
       new ScenarioKey<Rollback>(
               "upgrade-rollback",
               "WHEN",
-              Rollback.NONE.word(),
+              Rollback.NONE.label(),
               "When upgraded nodes return to the original version: none, mixed (before all are upgraded) or full (afterwards, which the system may refuse).",
               (given, unused) ->
-                  ScenarioKey.choose(given.text(), Rollback.values(), Rollback::word),
-              rollback -> rollback == Rollback.NONE ? "" : rollback.word())
-          .unusedWhere(scenario ->
-              Scenario.reason(scenario.upgrade().target().isEmpty(), "it requires --upgrade-to")
+                  ScenarioKey.choose(given.text(), Rollback.values(), Rollback::label),
+              rollback -> rollback == Rollback.NONE ? "" : rollback.label())
+          .unusedWhen(scenario ->
+              Scenario.reasonIf(scenario.upgrade().target().isEmpty(), "it requires --upgrade-to")
                   .or(() -> FaultSettings.FAULTS.unused().apply(scenario)));
 
   public static final List<ScenarioKey<?>> KEYS = List.of(UPGRADE_TO, ROLLBACK);

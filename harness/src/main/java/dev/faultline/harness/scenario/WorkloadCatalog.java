@@ -2,7 +2,7 @@ package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.Plugins;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.scenario.GivenOptions.Given;
+import dev.faultline.harness.scenario.GivenOptions.RawValue;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.workloads.Option;
 import dev.faultline.workloads.Workload;
@@ -42,7 +42,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
    *
    * @param scenario the scenario, with a value for every option of the workload
    */
-  public record Chosen(Workload workload, Scenario scenario) {}
+  public record ResolvedWorkload(Workload workload, Scenario scenario) {}
 
   public WorkloadCatalog {
     all = List.copyOf(all);
@@ -55,7 +55,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
    */
   public static synchronized WorkloadCatalog ofClassPath() {
     if (ofClassPath == null) {
-      ofClassPath = in(WorkloadCatalog.class.getClassLoader());
+      ofClassPath = load(WorkloadCatalog.class.getClassLoader());
     }
     return ofClassPath;
   }
@@ -65,15 +65,15 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
    *
    * @throws UserError if a workload cannot be loaded or conflicts with another
    */
-  public static WorkloadCatalog in(ClassLoader loader) {
+  public static WorkloadCatalog load(ClassLoader loader) {
     List<WorkloadFactory> all = new ArrayList<>(Workloads.ALL);
-    Map<String, String> bringers = new HashMap<>();
-    Workloads.ALL.forEach(ours -> bringers.put(ours.name(), "Faultline itself"));
+    Map<String, String> sourceByName = new HashMap<>();
+    Workloads.ALL.forEach(builtIn -> sourceByName.put(builtIn.name(), "Faultline itself"));
     try {
       for (WorkloadProvider provider : ServiceLoader.load(WorkloadProvider.class, loader)) {
         String source = provider.getClass().getName();
         for (WorkloadFactory factory : provider.workloads()) {
-          rejectDuplicateName(factory, source, bringers.put(factory.name(), source));
+          rejectDuplicateName(factory, source, sourceByName.put(factory.name(), source));
           rejectBuiltInOptions(factory, source);
           all.add(factory);
         }
@@ -110,7 +110,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
   }
 
   /** Returns whether the workload called {@code name} is built in. */
-  public static boolean isOurs(String name) {
+  public static boolean isBuiltIn(String name) {
     return name.equals(RulesWorkload.NAME)
         || name.equals(CommandsWorkload.NAME)
         || Workloads.ALL.stream().anyMatch(factory -> factory.name().equals(name));
@@ -120,7 +120,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
    * Returns the additional keys of custom workloads, on the class path and in the plugins that
    * {@code given} names.
    */
-  public static List<ScenarioKey<?>> keysBeside(GivenOptions given) {
+  public static List<ScenarioKey<?>> customWorkloadKeys(GivenOptions given) {
     return ofPlugins(ClusterSettings.PLUGIN.read(given)).keys();
   }
 
@@ -139,7 +139,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
       return ofClassPath();
     }
     try (URLClassLoader plugins = Plugins.loader(jars)) {
-      return in(plugins);
+      return load(plugins);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -157,17 +157,17 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
     return List.copyOf(keys.values());
   }
 
-  void refuseUnknown(GivenOptions given) {
+  void rejectUnknownKeys(GivenOptions given) {
     if (given.options().isEmpty()) {
       return;
     }
     Collection<String> known =
         Stream.concat(Scenario.keys().stream(), keys().stream()).map(ScenarioKey::word).toList();
-    for (Map.Entry<ScenarioKey<?>, Given> option : given.options().entrySet()) {
+    for (Map.Entry<ScenarioKey<?>, RawValue> option : given.options().entrySet()) {
       String name = option.getKey().word();
       if (!known.contains(name)) {
         throw new UserError(
-            option.getValue().where(),
+            option.getValue().position(),
             "unknown key '" + name + "'" + NearestName.hint(name, known));
       }
     }
@@ -178,35 +178,35 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
    *
    * @throws UserError if there is no such workload, or its options do not suit the cluster
    */
-  public Chosen choose(Scenario scenario) {
-    refuseUnknown(scenario.ofPlugins());
+  public ResolvedWorkload choose(Scenario scenario) {
+    rejectUnknownKeys(scenario.pluginOptions());
     WorkloadFactory factory = named(scenario.workload());
-    GivenOptions pluginOptions = scenario.ofPlugins();
+    GivenOptions pluginOptions = scenario.pluginOptions();
     for (Option<?> option : factory.options()) {
       if (!Workloads.have(option)) {
         pluginOptions = withValue(option, pluginOptions);
       }
     }
-    Scenario whole = scenario.with(pluginOptions);
-    return new Chosen(create(factory, whole), whole);
+    Scenario resolved = scenario.withPluginOptions(pluginOptions);
+    return new ResolvedWorkload(create(factory, resolved), resolved);
   }
 
   /** Returns the factory of the workload called {@code name}. */
   public WorkloadFactory named(String name) {
     if (name.equals(RulesWorkload.NAME)) { // Only a system file can define it.
-      return RulesWorkload.UNSAID;
+      return RulesWorkload.PLACEHOLDER_FACTORY;
     }
     if (name.equals(CommandsWorkload.NAME)) { // Not in the catalog, since it has no operations.
       return CommandsWorkload.FACTORY;
     }
     List<String> known = all.stream().map(WorkloadFactory::name).toList();
-    return NearestName.spelled(name, known)
-        .map(spelled -> all.get(known.indexOf(spelled)))
+    return NearestName.matchNormalized(name, known)
+        .map(match -> all.get(known.indexOf(match)))
         .orElseThrow(() ->
             new UserError(
                 "workload",
                 "unknown workload '%s'%s. For a custom workload, pass its jar with --plugin"
-                    .formatted(name, NearestName.choice(name, known))));
+                    .formatted(name, NearestName.hintWithChoices(name, known))));
   }
 
   /**
@@ -218,7 +218,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
   }
 
   private static Workload create(WorkloadFactory factory, Scenario scenario) {
-    String where = "workload " + factory.name();
+    String location = "workload " + factory.name();
     try {
       Workload workload = factory.constructor().apply(values(factory, scenario));
       var unused =
@@ -227,9 +227,9 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
               scenario.load().concurrency()); // Throws if the settings do not fit.
       return workload;
     } catch (IllegalArgumentException e) {
-      throw new UserError(where, String.valueOf(e.getMessage()));
+      throw new UserError(location, String.valueOf(e.getMessage()));
     } catch (LinkageError e) {
-      throw new UserError(where, Plugins.explain(e));
+      throw new UserError(location, Plugins.explain(e));
     }
   }
 

@@ -51,7 +51,7 @@ public final class Workloads {
           (given, all) ->
               all.text(LoadSettings.COMMANDS).isPresent() && all.text(workload()).isEmpty()
                   ? CommandsWorkload.NAME
-                  : NearestName.spelled(given.text(), names()).orElse(given.text()),
+                  : NearestName.matchNormalized(given.text(), names()).orElse(given.text()),
           name -> name);
 
   /** The scenario key of every built-in workload option, by name. */
@@ -90,13 +90,13 @@ public final class Workloads {
 
   /**
    * Returns the scenario key for {@code option}. It is reported as ignored if the selected workload
-   * is in {@code among} and lacks the option.
+   * is in {@code workloads} and lacks the option.
    */
-  static <T> ScenarioKey<T> key(Option<T> option, List<WorkloadFactory> among) {
+  static <T> ScenarioKey<T> key(Option<T> option, List<WorkloadFactory> workloads) {
     return ScenarioKey.of(option)
-        .unusedWhere(scenario ->
-            Scenario.reason(
-                Stream.concat(among.stream(), Stream.of(RulesWorkload.UNSAID))
+        .unusedWhen(scenario ->
+            Scenario.reasonIf(
+                Stream.concat(workloads.stream(), Stream.of(RulesWorkload.PLACEHOLDER_FACTORY))
                     .filter(workload -> workload.name().equals(scenario.workload()))
                     .anyMatch(workload -> !workload.options().contains(option)),
                 option.unused()));

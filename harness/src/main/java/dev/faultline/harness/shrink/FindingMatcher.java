@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *       has the same function, and any earlier restart counts for the previous rule.
  * </ol>
  *
- * <p>These conditions cannot prove that two runs have the same cause; see {@link #doubts}.
+ * <p>These conditions cannot prove that two runs have the same cause; see {@link #caveats}.
  */
 public final class FindingMatcher {
 
@@ -43,7 +43,7 @@ public final class FindingMatcher {
    */
   public FindingMatcher(History history, List<CheckResult> results) {
     this.original = Violation.first(history, results).orElseThrow();
-    this.isGeneric = original.kind().fitsUnrelatedBugs();
+    this.isGeneric = original.kind().mayMatchUnrelatedBugs();
     this.needsRestart = hasRestart(original, isGeneric ? List.of() : original.nodes());
   }
 
@@ -112,15 +112,15 @@ public final class FindingMatcher {
   }
 
   /** Returns the reasons why the matching violation {@code other} may still be a different bug. */
-  List<String> doubts(Violation other) {
-    List<String> doubts = new ArrayList<>();
+  List<String> caveats(Violation other) {
+    List<String> caveats = new ArrayList<>();
     if (isGeneric) {
-      doubts.add("unrelated bugs can all be reported as '%s'".formatted(original.kind().title()));
+      caveats.add("unrelated bugs can all be reported as '%s'".formatted(original.kind().title()));
     }
     if (followsFault(original) && !followsFault(other) && !other.invocations().isEmpty()) {
-      doubts.add("faults preceded the original violation, and none precedes this one");
+      caveats.add("faults preceded the original violation, and none precedes this one");
     }
-    return doubts;
+    return caveats;
   }
 
   private static boolean followsFault(Violation violation) {

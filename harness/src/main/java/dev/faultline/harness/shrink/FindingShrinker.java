@@ -3,7 +3,7 @@ package dev.faultline.harness.shrink;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.shrink.ShrinkSearch.Attempts;
-import dev.faultline.harness.story.NodeStory;
+import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.harness.story.Story;
 import dev.faultline.harness.story.Story.StoryStep;
 import dev.faultline.harness.vary.Candidate;
@@ -28,7 +28,7 @@ public final class FindingShrinker {
    */
   private static final int MAX_SEEDS = 64;
 
-  private static final int FIRST_TRIES = 20;
+  private static final int INITIAL_ATTEMPTS = 20;
 
   /** The checker name under which a stored run keeps the warnings of the search. */
   public static final String WARNING_SOURCE = "shrink";
@@ -38,7 +38,7 @@ public final class FindingShrinker {
   private final Candidate candidate;
   private final boolean simulated;
   private final Path out;
-  private final int tries;
+  private final int realClusterAttempts;
   private final TimeLimit limit;
   private final Consumer<String> progress;
   private final ExperimentRunner runner;
@@ -48,21 +48,25 @@ public final class FindingShrinker {
    * Creates a shrinker.
    *
    * @param out the directory in which the smallest run is stored
-   * @param tries the number of runs on a real cluster before a candidate counts as not reproducing
-   *     the finding
+   * @param realClusterAttempts the number of runs on a real cluster before a candidate counts as
+   *     not reproducing the finding
    * @param progress receives a short description of the smallest reproducing run so far
    */
   public FindingShrinker(
-      StoredFinding finding, Path out, int tries, TimeLimit limit, Consumer<String> progress) {
+      StoredFinding finding,
+      Path out,
+      int realClusterAttempts,
+      TimeLimit limit,
+      Consumer<String> progress) {
     this.matcher = finding.matcher();
     this.original = finding;
     this.candidate = finding.candidate();
     this.simulated = finding.isSimulated();
     this.out = out;
-    this.tries = tries;
+    this.realClusterAttempts = realClusterAttempts;
     this.limit = limit;
     this.progress = progress;
-    this.runner = new ExperimentRunner(Optional.of(out), limit.end());
+    this.runner = new ExperimentRunner(Optional.of(out), limit.expiration());
     this.reproducer = new Reproducer(matcher, candidate, runner);
   }
 
@@ -74,39 +78,43 @@ public final class FindingShrinker {
   public Optional<MinimizedFinding> shrink() throws IOException, EnvironmentException {
     candidate.prepare(out).close(); // Reports missing prerequisites, such as a plugin.
     Optional<Reproduction> first =
-        reproducer.reproduce(candidate, simulated ? FIRST_TRIES : tries, Long.MAX_VALUE);
+        reproducer.reproduce(
+            candidate, simulated ? INITIAL_ATTEMPTS : realClusterAttempts, Long.MAX_VALUE);
     if (first.isEmpty()) {
       original.restoreLatest(out);
       return Optional.empty();
     }
-    var attempts = simulated ? new Attempts(1, MAX_SEEDS) : new Attempts(tries, tries);
+    var attempts =
+        simulated
+            ? new Attempts(1, MAX_SEEDS)
+            : new Attempts(realClusterAttempts, realClusterAttempts);
     Reproduction smallest =
         new ShrinkSearch(first.get(), reproducer, attempts, limit, progress).search();
     RunOutcome.Stored stored = runner.store(smallest.outcome());
     RunReport report = stored.report();
     for (String warning : warnings(smallest)) {
-      report = report.with(WARNING_SOURCE, warning);
+      report = report.withWarning(WARNING_SOURCE, warning);
     }
-    return Optional.of(MinimizedFinding.of(report, stored.nodes()));
+    return Optional.of(MinimizedFinding.of(report, stored.nodeEvents()));
   }
 
   private List<String> warnings(Reproduction smallest) {
     List<String> warnings = new ArrayList<>();
-    List<String> doubts = matcher.doubts(smallest.violation());
-    if (!doubts.isEmpty()) {
+    List<String> caveats = matcher.caveats(smallest.violation());
+    if (!caveats.isEmpty()) {
       warnings.add(
           "The minimized run may show a different bug: %s. Compare it with %s"
               .formatted(
-                  String.join("; ", doubts),
-                  ShellCommand.portable(original.report().directory().path())));
+                  String.join("; ", caveats),
+                  ShellCommand.portablePath(original.report().directory().path())));
     }
-    if (limit.isOver() && smallest.candidate().equals(candidate)) {
+    if (limit.isExpired() && smallest.candidate().equals(candidate)) {
       warnings.add("Nothing was removed from the run before the search ended. Raise --time-limit.");
     }
-    if (!smallest.lateSteps().isEmpty()) {
+    if (!smallest.stepsAfterViolation().isEmpty()) {
       warnings.add(
           "Faults that begin after the violation cannot have caused it, but are still in the plan: "
-              + String.join(", ", smallest.lateSteps()));
+              + String.join(", ", smallest.stepsAfterViolation()));
     }
     return warnings;
   }
@@ -133,13 +141,13 @@ public final class FindingShrinker {
      * Builds the story of a run, stores it in the run directory, and regenerates the report so that
      * it includes the story.
      */
-    static MinimizedFinding of(RunReport report, NodeStory nodes) throws IOException {
+    static MinimizedFinding of(RunReport report, NodeEventCollector nodes) throws IOException {
       List<StoryStep> steps = Story.of(report.history(), report.results(), nodes);
-      MinimizedFinding small = new MinimizedFinding(report, steps);
-      String text = String.join("\n", small.story(ScreenText.WIDTH)) + "\n";
+      MinimizedFinding minimized = new MinimizedFinding(report, steps);
+      String text = String.join("\n", minimized.story(ScreenText.WIDTH)) + "\n";
       Files.writeString(report.directory().story(), text);
       report.store();
-      return small;
+      return minimized;
     }
   }
 }

@@ -175,7 +175,7 @@ final class Reproducer {
     }
 
     @Override
-    public boolean keeps(Variation variation, RunOutcome outcome) {
+    public boolean shouldRetain(Variation variation, RunOutcome outcome) {
       return isWanted.test(outcome);
     }
 

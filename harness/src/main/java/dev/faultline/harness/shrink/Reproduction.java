@@ -40,12 +40,12 @@ record Reproduction(RunOutcome outcome, Scenario scenario) {
    */
   long cost() {
     List<FaultStep> faults = candidate().plan().steps();
-    int ofWorld =
+    int simulatorFaultCount =
         scenario.cluster().kind() == ClusterKind.SIMULATED
-            ? SimulatorFault.values().length - scenario.world().spared().size()
+            ? SimulatorFault.values().length - scenario.simulatorFaults().disabled().size()
             : 0;
     return 100L * faults.size()
-        + 30L * (scenario.cluster().nodes() + ofWorld)
+        + 30L * (scenario.cluster().nodes() + simulatorFaultCount)
         + 10L * scenario.load().concurrency()
         + operations()
         + (scenario.load().duration().toMillis()
@@ -55,7 +55,7 @@ record Reproduction(RunOutcome outcome, Scenario scenario) {
   }
 
   /** Describes the size of the run up to the point where the finding was established. */
-  String size() {
+  String describeSize() {
     return "%s, %s, %s, %s in %s"
         .formatted(
             NumberText.count(candidate().plan().steps().size(), "fault"),
@@ -92,7 +92,7 @@ record Reproduction(RunOutcome outcome, Scenario scenario) {
   }
 
   /** Returns the ids of the plan's steps that had not begun when the violation was complete. */
-  List<String> lateSteps() {
+  List<String> stepsAfterViolation() {
     return candidate().stepsAfter(history(), lastEvent());
   }
 }

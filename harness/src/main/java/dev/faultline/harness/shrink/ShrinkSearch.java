@@ -52,21 +52,21 @@ final class ShrinkSearch {
   private static final Duration MARGIN = Duration.ofMillis(100);
 
   private static final Duration MIN_RUN_DURATION = Duration.ofMillis(500);
-  private static final long STEP_MILLIS = 100;
+  private static final long ROUNDING_MILLIS = 100;
 
   /**
    * The earliest time for the first fault, by which clients have written data that could be lost.
    */
-  private static final Duration FIRST_FAULT = Duration.ofMillis(200);
+  private static final Duration EARLIEST_FAULT_TIME = Duration.ofMillis(200);
 
   private static final Duration MIN_FAULT_DURATION = Duration.ofMillis(50);
   private static final int MIN_NODES = 3;
-  private static final List<Integer> PROCESSES = List.of(1, 2, 3, 4, 6, 8, 12);
+  private static final List<Integer> CLIENT_COUNTS = List.of(1, 2, 3, 4, 6, 8, 12);
   private static final List<Integer> RATES = List.of(5, 10, 20, 50, 100, 200);
   private static final int SMALL_RATE = 50;
   private static final int SMALL_CONCURRENCY = 6;
-  private static final ScenarioKey<?> KEYS_AT_ONCE = Scenario.key("keys").orElseThrow();
-  private static final List<Integer> KEYS = List.of(1, 2);
+  private static final ScenarioKey<?> KEYS_OPTION = Scenario.key("keys").orElseThrow();
+  private static final List<Integer> KEY_COUNTS = List.of(1, 2);
 
   private final Reproducer reproducer;
   private final Attempts attempts;
@@ -79,21 +79,21 @@ final class ShrinkSearch {
   /**
    * Creates a search.
    *
-   * @param shown the run to start from
+   * @param reproduction the run to start from
    */
   ShrinkSearch(
-      Reproduction shown,
+      Reproduction reproduction,
       Reproducer reproducer,
       Attempts attempts,
       TimeLimit limit,
       Consumer<String> progress) {
-    this.best = shown;
+    this.best = reproduction;
     this.reproducer = reproducer;
     this.attempts = attempts;
     this.limit = limit;
     this.progress = progress;
     this.runsPerCandidate = attempts.first();
-    this.nodeCounts = nodeCounts(shown.scenario());
+    this.nodeCounts = nodeCounts(reproduction.scenario());
   }
 
   /**
@@ -107,7 +107,7 @@ final class ShrinkSearch {
                     .withDefaultsOf(scenario.system())
                     .text(ClusterSettings.NODES)
                     .stream(),
-                RunSetup.ask(scenario, SystemUnderTest::huntVariants).settings().stream()
+                RunSetup.querySystem(scenario, SystemUnderTest::huntVariants).settings().stream()
                     .filter(each ->
                         !each.isArgument() && each.names().contains(ClusterSettings.NODES.word()))
                     .flatMap(each -> each.values().stream()))
@@ -142,14 +142,14 @@ final class ShrinkSearch {
   /** Returns whether another reduction leaves time for the two runs that remove late faults. */
   private boolean hasTime() {
     return !limit.expiresWithin(
-        best.lateSteps().isEmpty() ? 0 : 2 * reproducer.reproductionNanos());
+        best.stepsAfterViolation().isEmpty() ? 0 : 2 * reproducer.reproductionNanos());
   }
 
   /** Removes the faults that begin after the violation, which cannot have caused it. */
   private void dropLateFaults() throws IOException, EnvironmentException {
-    for (List<String> late = best.lateSteps();
-        !late.isEmpty() && !limit.isOver();
-        late = best.lateSteps()) {
+    for (List<String> late = best.stepsAfterViolation();
+        !late.isEmpty() && !limit.isExpired();
+        late = best.stepsAfterViolation()) {
       Candidate candidate = best.candidate();
       boolean isDropped =
           isSimulated()
@@ -165,41 +165,41 @@ final class ShrinkSearch {
   }
 
   private void reduceOnce() throws IOException, EnvironmentException {
-    shorten();
+    shortenRun();
     reduceAll();
     reduce(LoadSettings.RATE, RATES);
     reduce(ClusterSettings.NODES, nodeCounts);
-    reduce(KEYS_AT_ONCE, KEYS);
-    reduce(LoadSettings.CONCURRENCY, PROCESSES);
-    smallest(
+    reduce(KEYS_OPTION, KEY_COUNTS);
+    reduce(LoadSettings.CONCURRENCY, CLIENT_COUNTS);
+    minimize(
         best.candidate().plan().steps(),
-        steps -> reproduces(best.candidate().with(new FaultPlan(steps))));
+        steps -> tryCandidate(best.candidate().with(new FaultPlan(steps))));
     startFaultsEarlier();
-    shorten();
+    shortenRun();
     if (isSimulated()) {
-      smallest(
+      minimize(
           backgroundFaults()
-              .filter(fault -> !best.scenario().world().spared().contains(fault))
+              .filter(fault -> !best.scenario().simulatorFaults().disabled().contains(fault))
               .toList(),
           faults ->
-              reproduces(best.candidate().with(SimulatorFaultOptions.WITHOUT, allBut(faults))));
+              tryCandidate(best.candidate().with(SimulatorFaultOptions.WITHOUT, allBut(faults))));
     }
     shortenFaults();
-    reproduces(best.candidate()); // Another seed may give a smaller run.
+    tryCandidate(best.candidate()); // Another seed may give a smaller run.
   }
 
   /**
    * Tries to end the run right after the finding is established, or else to halve its duration.
    * Repeats while either succeeds.
    */
-  private void shorten() throws IOException, EnvironmentException {
-    Duration now = best.scenario().load().duration();
-    Duration enough = rounded(best.timeToFinding().plus(MARGIN));
-    if (enough.compareTo(now) < 0 && reproduces(withDuration(enough))) {
-      shorten();
-    } else if (now.compareTo(MIN_RUN_DURATION) > 0
-        && reproduces(withDuration(rounded(now.dividedBy(2))))) {
-      shorten();
+  private void shortenRun() throws IOException, EnvironmentException {
+    Duration current = best.scenario().load().duration();
+    Duration sufficient = rounded(best.timeToFinding().plus(MARGIN));
+    if (sufficient.compareTo(current) < 0 && tryCandidate(withDuration(sufficient))) {
+      shortenRun();
+    } else if (current.compareTo(MIN_RUN_DURATION) > 0
+        && tryCandidate(withDuration(rounded(current.dividedBy(2))))) {
+      shortenRun();
     }
   }
 
@@ -208,7 +208,7 @@ final class ShrinkSearch {
   }
 
   private static Duration rounded(Duration duration) {
-    return Duration.ofMillis(Math.ceilDiv(duration.toMillis(), STEP_MILLIS) * STEP_MILLIS);
+    return Duration.ofMillis(Math.ceilDiv(duration.toMillis(), ROUNDING_MILLIS) * ROUNDING_MILLIS);
   }
 
   /**
@@ -217,17 +217,17 @@ final class ShrinkSearch {
    */
   private void startFaultsEarlier() throws IOException, EnvironmentException {
     List<FaultStep> steps = best.candidate().plan().steps();
-    Duration wait =
+    Duration shift =
         steps.stream()
             .flatMap(
                 step -> step.trigger() instanceof Trigger.At(Duration at) ? Stream.of(at) : null)
             .min(Comparator.naturalOrder())
             .orElse(Duration.ZERO)
-            .minus(FIRST_FAULT);
-    if (wait.isPositive()) {
-      reproduces(
+            .minus(EARLIEST_FAULT_TIME);
+    if (shift.isPositive()) {
+      tryCandidate(
           best.candidate()
-              .with(new FaultPlan(steps.stream().map(step -> earlier(step, wait)).toList())));
+              .with(new FaultPlan(steps.stream().map(step -> earlier(step, shift)).toList())));
     }
   }
 
@@ -244,7 +244,7 @@ final class ShrinkSearch {
       Duration half = Duration.ofMillis(step.duration().toMillis() / 2);
       if (half.compareTo(MIN_FAULT_DURATION) >= 0) {
         steps.set(i, step.withDuration(half));
-        reproduces(best.candidate().with(new FaultPlan(steps)));
+        tryCandidate(best.candidate().with(new FaultPlan(steps)));
       }
     }
   }
@@ -253,7 +253,7 @@ final class ShrinkSearch {
   private void reduce(ScenarioKey<?> key, List<Integer> numbers)
       throws IOException, EnvironmentException {
     for (int number : numbers) {
-      if (isReduction(key, number) && reproduces(reduced(best.candidate(), key, number))) {
+      if (isReduction(key, number) && tryCandidate(reduced(best.candidate(), key, number))) {
         return;
       }
     }
@@ -261,7 +261,7 @@ final class ShrinkSearch {
 
   /** Returns whether {@code key} applies to the best run, and is greater than {@code number}. */
   private boolean isReduction(ScenarioKey<?> key, int number) {
-    return best.scenario().unused(List.of(key)).isEmpty()
+    return best.scenario().unusedWarnings(List.of(key)).isEmpty()
         && number
             < Double.parseDouble(best.candidate().options().text(key).orElse(key.defaultText()));
   }
@@ -281,9 +281,9 @@ final class ShrinkSearch {
   private void reduceAll() throws IOException, EnvironmentException {
     if (isReduction(LoadSettings.RATE, SMALL_RATE)) {
       Candidate small = reduced(best.candidate(), LoadSettings.RATE, SMALL_RATE);
-      small = reduced(small, KEYS_AT_ONCE, KEYS.getLast());
+      small = reduced(small, KEYS_OPTION, KEY_COUNTS.getLast());
       small = reduced(small, LoadSettings.CONCURRENCY, SMALL_CONCURRENCY);
-      reproduces(
+      tryCandidate(
           nodeCounts.isEmpty()
               ? small
               : reduced(small, ClusterSettings.NODES, nodeCounts.getFirst()));
@@ -298,17 +298,17 @@ final class ShrinkSearch {
     return Arrays.stream(SimulatorFault.values())
         .filter(fault ->
             !SimulatorFault.OPT_IN.contains(fault)
-                || best.scenario().world().added().contains(fault));
+                || best.scenario().simulatorFaults().enabled().contains(fault));
   }
 
   private String allBut(List<SimulatorFault> faults) {
     return backgroundFaults()
         .filter(fault -> !faults.contains(fault))
-        .map(SimulatorFault::word)
+        .map(SimulatorFault::label)
         .collect(Collectors.joining(","));
   }
 
-  private boolean reproduces(Candidate candidate) throws IOException, EnvironmentException {
+  private boolean tryCandidate(Candidate candidate) throws IOException, EnvironmentException {
     if (!hasTime()) {
       return false;
     }
@@ -316,17 +316,18 @@ final class ShrinkSearch {
   }
 
   /** Makes a successful trial the best run so far, and returns whether it was successful. */
-  private boolean accept(Optional<Reproduction> shown) throws IOException, EnvironmentException {
-    if (shown.isEmpty()) {
+  private boolean accept(Optional<Reproduction> reproduction)
+      throws IOException, EnvironmentException {
+    if (reproduction.isEmpty()) {
       return false;
     }
-    Reproduction smaller = shown.get();
-    if (needsControl(smaller.candidate()) && reproducer.hasOtherCause(smaller.candidate())) {
+    Reproduction smaller = reproduction.get();
+    if (needsControlRun(smaller.candidate()) && reproducer.hasOtherCause(smaller.candidate())) {
       smaller.outcome().discard();
       return false;
     }
-    if (!smaller.size().equals(best.size())) {
-      progress.accept(smaller.size() + " (run " + reproducer.runs() + ")");
+    if (!smaller.describeSize().equals(best.describeSize())) {
+      progress.accept(smaller.describeSize() + " (run " + reproducer.runs() + ")");
     }
     best.outcome().discard();
     best = smaller;
@@ -334,11 +335,11 @@ final class ShrinkSearch {
   }
 
   /** Returns whether {@code smaller} changes the cluster or the load, or removes the last fault. */
-  private boolean needsControl(Candidate smaller) {
+  private boolean needsControlRun(Candidate smaller) {
     Candidate before = best.candidate();
     return (smaller.plan().steps().isEmpty() && !before.plan().steps().isEmpty())
         || Stream.of(
-                ClusterSettings.NODES, LoadSettings.RATE, LoadSettings.CONCURRENCY, KEYS_AT_ONCE)
+                ClusterSettings.NODES, LoadSettings.RATE, LoadSettings.CONCURRENCY, KEYS_OPTION)
             .anyMatch(key -> !smaller.options().text(key).equals(before.options().text(key)));
   }
 
@@ -351,21 +352,21 @@ final class ShrinkSearch {
    * Returns {@code all} without the elements that {@code trial} does not need. Large chunks are
    * removed first, as in delta debugging (Zeller and Hildebrandt, 2002).
    */
-  static <T> List<T> smallest(List<T> all, Trial<T> trial)
+  static <T> List<T> minimize(List<T> all, Trial<T> trial)
       throws IOException, EnvironmentException {
-    List<T> left = all;
+    List<T> remaining = all;
     for (int size = all.size(); size > 0; size /= 2) {
       int from = 0;
-      while (from < left.size()) {
-        List<T> rest = new ArrayList<>(left);
-        rest.subList(from, Math.min(from + size, left.size())).clear();
+      while (from < remaining.size()) {
+        List<T> rest = new ArrayList<>(remaining);
+        rest.subList(from, Math.min(from + size, remaining.size())).clear();
         if (trial.suffices(rest)) {
-          left = rest;
+          remaining = rest;
         } else {
           from += size;
         }
       }
     }
-    return left;
+    return remaining;
   }
 }

@@ -43,7 +43,7 @@ public record StoredFinding(RunReport report, Candidate candidate) {
 
   /** Returns the scenario of the run. */
   public Scenario scenario() {
-    return report.about().scenario();
+    return report.metadata().scenario();
   }
 
   public boolean isSimulated() {
@@ -82,7 +82,7 @@ public record StoredFinding(RunReport report, Candidate candidate) {
    * Returns a short description of the run's size: its faults, nodes, clients, operations and
    * duration.
    */
-  public String size() {
-    return new Reproduction(outcome(), scenario()).size();
+  public String describeSize() {
+    return new Reproduction(outcome(), scenario()).describeSize();
   }
 }

@@ -7,30 +7,30 @@ import java.util.concurrent.TimeUnit;
 /** Ends a search at a deadline or on request. Thread-safe. */
 public final class TimeLimit {
 
-  private final long endNanos;
-  private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+  private final long deadlineNanos;
+  private final CompletableFuture<Boolean> expiration = new CompletableFuture<>();
 
   /** Creates a limit that expires {@code time} from now. */
   public TimeLimit(Duration time) {
-    this.endNanos = System.nanoTime() + time.toNanos();
-    var unused = end.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS);
+    this.deadlineNanos = System.nanoTime() + time.toNanos();
+    var unused = expiration.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Makes the limit expire now. */
   public void stop() {
-    end.complete(true);
+    expiration.complete(true);
   }
 
-  public boolean isOver() {
+  public boolean isExpired() {
     return expiresWithin(0);
   }
 
   boolean expiresWithin(long nanos) {
-    return end.isDone() || endNanos - System.nanoTime() <= nanos;
+    return expiration.isDone() || deadlineNanos - System.nanoTime() <= nanos;
   }
 
   /** Returns a future that completes when the limit expires. */
-  CompletableFuture<?> end() {
-    return end;
+  CompletableFuture<?> expiration() {
+    return expiration;
   }
 }

@@ -9,7 +9,7 @@ import dev.faultline.checkers.revisions.RevisionChecker;
 import dev.faultline.checkers.revisions.WatchSegment;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.story.Story.StoryStep;
-import dev.faultline.harness.story.Story.StoryStep.Weight;
+import dev.faultline.harness.story.Story.StoryStep.Importance;
 import dev.faultline.results.OperationText;
 import dev.faultline.results.text.NumberText;
 import java.util.ArrayList;
@@ -17,18 +17,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Produces the client steps of a story (an annotated trace): the operations of the finding. */
-record ClientSteps(History history, Subject subject, ShownLists lists) {
+record ClientSteps(History history, Subject subject, ListAbbreviator lists) {
 
   /** The number of ranges of consecutive revisions shown on each side of a watch's anomaly. */
-  private static final int ROWS_SHOWN = 3;
+  private static final int CONTEXT_RANGES = 3;
 
   static List<StoryStep> of(History history, Subject subject) {
-    List<Json> answers =
+    List<Json> responses =
         subject.invocations().stream()
-            .filter(invocation -> Subject.isAnswered(history, invocation))
+            .filter(invocation -> Subject.hasKnownOutcome(history, invocation))
             .map(invocation -> history.value(history.counterpart(invocation)))
             .toList();
-    ClientSteps steps = new ClientSteps(history, subject, new ShownLists(answers));
+    ClientSteps steps = new ClientSteps(history, subject, new ListAbbreviator(responses));
     return subject.invocations().stream().map(steps::step).toList();
   }
 
@@ -38,34 +38,36 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
    */
   private StoryStep step(int invocation) {
     int completion = history.counterpart(invocation);
-    if (!Subject.isAnswered(history, invocation)) {
+    if (!Subject.hasKnownOutcome(history, invocation)) {
       return new StoryStep(
           history.timeNanos(invocation),
-          Weight.PROOF,
+          Importance.ESSENTIAL,
           "%s asks %s to %s, and never learns the outcome"
               .formatted(
-                  client(invocation), OperationText.route(history, invocation), act(invocation)));
+                  client(invocation),
+                  OperationText.route(history, invocation),
+                  describeRequest(invocation)));
     }
     return new StoryStep(
         history.timeNanos(completion),
-        Weight.PROOF,
+        Importance.ESSENTIAL,
         "%s tells %s, which asked at %s s to %s: %s"
             .formatted(
                 OperationText.route(history, invocation),
                 client(invocation),
                 NumberText.seconds(history.timeNanos(invocation)),
-                act(invocation),
-                answer(invocation, completion)));
+                describeRequest(invocation),
+                describeResponse(invocation, completion)));
   }
 
   private String client(int invocation) {
     return history.clientName(history.process(invocation));
   }
 
-  private String act(int invocation) {
+  private String describeRequest(int invocation) {
     String key = String.valueOf(history.key(invocation));
-    Json asked = history.value(invocation);
-    if (asked instanceof Json.Array(List<Json> pair)
+    Json argument = history.value(invocation);
+    if (argument instanceof Json.Array(List<Json> pair)
         && pair.size() == 2
         && history.f(invocation).equals("cas")) {
       return "change %s from %s to %s"
@@ -75,32 +77,36 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
       case "read" -> "read " + key;
       case RulesChecker.EXPECT -> "check the rule " + key;
       case "write" ->
-          "write " + Subject.text(asked) + (history.key(invocation) == null ? "" : " to " + key);
+          "write " + Subject.text(argument) + (history.key(invocation) == null ? "" : " to " + key);
       case RevisionChecker.POLL_WATCHES -> "poll its open watches";
-      case "watch" -> "watch from revision " + Subject.text(asked);
+      case "watch" -> "watch from revision " + Subject.text(argument);
       default ->
           history.f(invocation)
-              + (Json.NULL.equals(asked)
+              + (Json.NULL.equals(argument)
                   ? " " + key
                   : " "
-                      + Subject.text(asked)
+                      + Subject.text(argument)
                       + (history.key(invocation) == null ? "" : " for " + key));
     };
   }
 
-  private String answer(int invocation, int completion) {
+  private String describeResponse(int invocation, int completion) {
     if (history.type(completion) == EventType.FAIL) {
       OperationError error = history.error(completion);
       return "refused" + (error == null ? "" : " (" + error.code() + ")");
     }
-    String place = Subject.place(history, invocation);
+    String queueKey = Subject.place(history, invocation);
     return switch (history.f(invocation)) {
       case "read", "txn" -> lists.text(history.value(completion));
       case RulesChecker.EXPECT ->
           RulesChecker.describe(history, completion) + roleOfQuery(completion);
-      case RevisionChecker.POLL_WATCHES -> polled(history.value(completion));
-      case "watch" -> followed(history.value(completion));
-      default -> "done" + (place == null ? "" : ", with " + place + ofLease(Subject.lease(place)));
+      case RevisionChecker.POLL_WATCHES -> describePoll(history.value(completion));
+      case "watch" -> describeRevisions(history.value(completion));
+      default ->
+          "done"
+              + (queueKey == null
+                  ? ""
+                  : ", with " + queueKey + leaseSuffix(Subject.lease(queueKey)));
     };
   }
 
@@ -112,18 +118,19 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
     return violation == completion ? " (the rule first fails)" : " (the rule last holds)";
   }
 
-  private static String ofLease(String lease) {
+  private static String leaseSuffix(String lease) {
     return lease.isEmpty() ? "" : " of " + lease;
   }
 
   /** Describes what each long-lived watch delivered, and how far it had come before. */
-  private String polled(Json segments) {
+  private String describePoll(Json segments) {
     List<String> watches = new ArrayList<>();
     for (Json stored : Members.elements(segments)) {
       WatchSegment segment = WatchSegment.of(stored);
       watches.add(
           "watch %d, expecting revision %d: %s"
-              .formatted(segment.id(), segment.from(), followed(segment.events())));
+              .formatted(
+                  segment.id(), segment.firstRevision(), describeRevisions(segment.events())));
     }
     return watches.isEmpty() ? "no changes" : String.join("; ", watches);
   }
@@ -132,32 +139,32 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
    * Describes the revisions that a watch delivered, as ranges in delivery order, so that a gap or a
    * regression stands out.
    */
-  private String followed(Json reported) {
-    List<long[]> rows = new ArrayList<>();
+  private String describeRevisions(Json reported) {
+    List<long[]> ranges = new ArrayList<>();
     String end = "";
     for (Json part : reported instanceof Json.Array(List<Json> parts) ? parts : List.<Json>of()) {
-      if (!(part instanceof Json.Array(List<Json> words)
-          && words.getFirst() instanceof Json.Int(long revision))) {
+      if (!(part instanceof Json.Array(List<Json> fields)
+          && fields.getFirst() instanceof Json.Int(long revision))) {
         continue;
       }
-      if (words.get(1) instanceof Json.Obj(var changes) && changes.isEmpty()) {
+      if (fields.get(1) instanceof Json.Obj(var changes) && changes.isEmpty()) {
         end = "no further changes up to " + revision;
-      } else if (!rows.isEmpty() && revision == rows.getLast()[1] + 1) {
-        rows.getLast()[1] = revision;
+      } else if (!ranges.isEmpty() && revision == ranges.getLast()[1] + 1) {
+        ranges.getLast()[1] = revision;
       } else {
-        rows.add(new long[] {revision, revision});
+        ranges.add(new long[] {revision, revision});
       }
     }
-    int wrong = firstWrong(rows);
-    int from = Math.max(0, wrong - ROWS_SHOWN);
-    int to = Math.min(rows.size(), wrong + ROWS_SHOWN);
+    int anomalyIndex = firstAnomalousRange(ranges);
+    int from = Math.max(0, anomalyIndex - CONTEXT_RANGES);
+    int to = Math.min(ranges.size(), anomalyIndex + CONTEXT_RANGES);
     List<String> shown = new ArrayList<>();
-    for (long[] row : rows.subList(from, to)) {
-      shown.add(row[0] == row[1] ? "" + row[0] : row[0] + " to " + row[1]);
+    for (long[] range : ranges.subList(from, to)) {
+      shown.add(range[0] == range[1] ? "" + range[0] : range[0] + " to " + range[1]);
     }
     String changes =
-        (from > 0 ? "…, " : "") + String.join(", ", shown) + (to < rows.size() ? ", …" : "");
-    return (rows.isEmpty() ? "no changes" : "changes at revisions " + changes)
+        (from > 0 ? "…, " : "") + String.join(", ", shown) + (to < ranges.size() ? ", …" : "");
+    return (ranges.isEmpty() ? "no changes" : "changes at revisions " + changes)
         + (end.isEmpty() ? "" : ", and " + end);
   }
 
@@ -165,39 +172,39 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
    * Returns the index of the first range that goes backwards, or else of the first one after the
    * lowest revision that the finding names.
    */
-  private int firstWrong(List<long[]> rows) {
-    for (int i = 1; i < rows.size(); i++) {
-      if (rows.get(i)[0] <= rows.get(i - 1)[1]) {
+  private int firstAnomalousRange(List<long[]> ranges) {
+    for (int i = 1; i < ranges.size(); i++) {
+      if (ranges.get(i)[0] <= ranges.get(i - 1)[1]) {
         return i;
       }
     }
-    long least =
+    long minRevision =
         subject.about().revisions().stream()
             .mapToLong(Long::longValue)
             .min()
             .orElse(Long.MAX_VALUE);
-    int row = 0;
-    while (row < rows.size() && rows.get(row)[0] <= least) {
-      row++;
+    int range = 0;
+    while (range < ranges.size() && ranges.get(range)[0] <= minRevision) {
+      range++;
     }
-    return row;
+    return range;
   }
 
   /**
    * Abbreviates long lists that clients read to the part where they differ. Lists with the same
    * first element are treated as one list read at different times.
    */
-  static final class ShownLists {
+  static final class ListAbbreviator {
 
     /** Lists up to this length are shown in full. */
-    private static final int SHORT = 8;
+    private static final int MAX_FULL_LENGTH = 8;
 
-    private static final int ALIKE_SHOWN = 2;
-    private static final int OTHERS_SHOWN = 4;
+    private static final int COMMON_ELEMENTS_SHOWN = 2;
+    private static final int DIFFERING_ELEMENTS_SHOWN = 4;
 
     private final List<List<Json>> all = new ArrayList<>();
 
-    ShownLists(List<Json> values) {
+    ListAbbreviator(List<Json> values) {
       values.forEach(this::gather);
     }
 
@@ -228,18 +235,18 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
       if (!isList(elements)) {
         return new Json.Array(elements.stream().map(this::shortened).toList());
       }
-      return elements.size() <= SHORT ? value : new Json.Array(part(elements));
+      return elements.size() <= MAX_FULL_LENGTH ? value : new Json.Array(excerpt(elements));
     }
 
-    private List<Json> part(List<Json> list) {
-      int alike =
+    private List<Json> excerpt(List<Json> list) {
+      int commonPrefixLength =
           all.stream()
               .filter(other -> other.getFirst().equals(list.getFirst()) && !other.equals(list))
-              .mapToInt(other -> alike(list, other))
+              .mapToInt(other -> commonPrefixLength(list, other))
               .min()
               .orElse(list.size());
-      int from = Math.max(0, Math.min(alike, list.size()) - ALIKE_SHOWN);
-      int to = Math.min(list.size(), alike + OTHERS_SHOWN);
+      int from = Math.max(0, Math.min(commonPrefixLength, list.size()) - COMMON_ELEMENTS_SHOWN);
+      int to = Math.min(list.size(), commonPrefixLength + DIFFERING_ELEMENTS_SHOWN);
       List<Json> part = new ArrayList<>(list.subList(from, to));
       if (from > 0) {
         part.addFirst(Json.of("… " + from + " more"));
@@ -250,7 +257,7 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
       return part;
     }
 
-    private static int alike(List<Json> one, List<Json> other) {
+    private static int commonPrefixLength(List<Json> one, List<Json> other) {
       int shorter = Math.min(one.size(), other.size());
       return IntStream.range(0, shorter)
           .filter(i -> !one.get(i).equals(other.get(i)))

@@ -1,11 +1,11 @@
 package dev.faultline.harness.story;
 
 import com.google.common.collect.EvictingQueue;
-import dev.faultline.harness.simulation.MachineEvent.LeftFile;
 import dev.faultline.harness.simulation.MachineEvent.LostPower;
+import dev.faultline.harness.simulation.MachineEvent.SurvivingFile;
 import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.ServerInvariant;
-import dev.faultline.harness.story.Story.StoryStep.Weight;
+import dev.faultline.harness.story.Story.StoryStep.Importance;
 import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  */
 final class DiskSteps {
 
-  private static final int MAX_WHOLE_FILES = 3;
+  private static final int MAX_INTACT_FILES = 3;
   private static final int MAX_NEW_FILES = 2;
 
   private final Subject subject;
@@ -38,7 +38,7 @@ final class DiskSteps {
   private final Map<String, List<String>> files = new HashMap<>();
 
   /** The file that each node was writing to when it cast the vote involved in the finding. */
-  private final Map<String, String> votes = new HashMap<>();
+  private final Map<String, String> voteFiles = new HashMap<>();
 
   private final Queue<NewFiles> newFiles = EvictingQueue.create(MAX_NEW_FILES);
 
@@ -49,12 +49,12 @@ final class DiskSteps {
     this.sink = sink;
   }
 
-  void lostPower(LostPower lost) {
+  void onPowerLoss(LostPower lost) {
     powerCuts.computeIfAbsent(lost.node(), unused -> new ArrayList<>()).add(lost);
     down.add(lost.node());
   }
 
-  void began(String node) {
+  void onStarted(String node) {
     down.remove(node);
   }
 
@@ -64,10 +64,10 @@ final class DiskSteps {
   }
 
   /** Records that {@code node} has just persisted the vote involved in the finding. */
-  void voted(String node) {
-    List<String> now = files.getOrDefault(node, List.of());
-    if (!now.isEmpty()) {
-      votes.put(node, now.getLast());
+  void onVoted(String node) {
+    List<String> current = files.getOrDefault(node, List.of());
+    if (!current.isEmpty()) {
+      voteFiles.put(node, current.getLast());
     }
   }
 
@@ -86,27 +86,29 @@ final class DiskSteps {
             ServerInvariant.COMMITTED_SNAPSHOT)) {
       return;
     }
-    List<String> begun = synced.files().stream().filter(name -> !before.contains(name)).toList();
-    if (!begun.isEmpty()) {
-      newFiles.add(new NewFiles(synced, begun));
+    List<String> created = synced.files().stream().filter(name -> !before.contains(name)).toList();
+    if (!created.isEmpty()) {
+      newFiles.add(new NewFiles(synced, created));
     }
-    String vote = votes.get(synced.node());
-    if (vote != null && !synced.files().contains(vote)) {
-      votes.remove(synced.node());
+    String voteFile = voteFiles.get(synced.node());
+    if (voteFile != null && !synced.files().contains(voteFile)) {
+      voteFiles.remove(synced.node());
       sink.addStep(
           synced,
-          Weight.PROOF,
-          "has deleted " + vote + ", the file that held that vote, and continues with later files");
+          Importance.ESSENTIAL,
+          "has deleted "
+              + voteFile
+              + ", the file that held that vote, and continues with later files");
     }
   }
 
   /** Adds steps for the last files that were created before a node failed. */
   void addNewFiles() {
-    for (NewFiles begun = newFiles.poll(); begun != null; begun = newFiles.poll()) {
+    for (NewFiles created = newFiles.poll(); created != null; created = newFiles.poll()) {
       sink.addStep(
-          begun.synced(),
-          Weight.TURN,
-          "continues in a new file, " + String.join(" and ", begun.names()));
+          created.synced(),
+          Importance.TURNING_POINT,
+          "continues in a new file, " + String.join(" and ", created.names()));
     }
   }
 
@@ -121,18 +123,18 @@ final class DiskSteps {
     List<LostPower> cuts = powerCuts.getOrDefault(node, List.of());
     LostPower lost = cuts.getLast();
     addEarlierTornWrite(cuts.subList(0, cuts.size() - 1), lost);
-    List<LeftFile> left = lost.files();
+    List<SurvivingFile> remaining = lost.files();
     List<String> shown =
-        IntStream.range(0, left.size())
-            .filter(i -> i >= left.size() - MAX_WHOLE_FILES || left.get(i).isTorn())
-            .mapToObj(i -> left.get(i).toString())
+        IntStream.range(0, remaining.size())
+            .filter(i -> i >= remaining.size() - MAX_INTACT_FILES || remaining.get(i).isTorn())
+            .mapToObj(i -> remaining.get(i).toString())
             .toList();
     sink.addStep(
         lost,
-        Weight.PROOF,
+        Importance.ESSENTIAL,
         "loses power and its unsynced writes; remaining: "
-            + (shown.isEmpty() ? "no files" : ScreenText.listed(shown))
-            + (shown.size() < left.size() ? ", among others" : ""));
+            + (shown.isEmpty() ? "no files" : ScreenText.joinWithAnd(shown))
+            + (shown.size() < remaining.size() ? ", among others" : ""));
   }
 
   /**
@@ -143,11 +145,11 @@ final class DiskSteps {
     Map<String, Integer> sizes = new HashMap<>();
     last.files().forEach(file -> sizes.put(file.name(), file.sizeBytes()));
     for (LostPower cut : earlier.reversed()) {
-      for (LeftFile file : cut.files()) {
+      for (SurvivingFile file : cut.files()) {
         if (file.isTorn() && sizes.containsKey(file.name())) {
           sink.addStep(
               cut,
-              Weight.PROOF,
+              Importance.ESSENTIAL,
               "stops in the middle of a write, leaving %s; when it fails to start, that file has %d bytes"
                   .formatted(file, sizes.get(file.name())));
           return;

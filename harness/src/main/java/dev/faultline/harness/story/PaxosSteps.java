@@ -7,7 +7,7 @@ import com.google.common.collect.TreeMultimap;
 import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.PaxosEvent;
-import dev.faultline.harness.story.Story.StoryStep.Weight;
+import dev.faultline.harness.story.Story.StoryStep.Importance;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.results.text.ScreenText;
 import java.util.HashMap;
@@ -23,13 +23,13 @@ final class PaxosSteps extends NodeSteps {
   private final SortedSetMultimap<Long, String> promisers = TreeMultimap.create();
 
   /** The first entry proposed for each pair of slot and ballot number. */
-  private final Map<List<Long>, LogEntry> proposed = new HashMap<>();
+  private final Map<List<Long>, LogEntry> entryBySlotAndBallot = new HashMap<>();
 
   /** For each ballot number, the first slot for which promises must report accepted values. */
   private final Map<Long, Long> firstSlots = new HashMap<>();
 
   /** The latest proposal for each relevant slot. */
-  private final Map<Long, PaxosEvent.Proposed> proposals = new HashMap<>();
+  private final Map<Long, PaxosEvent.Proposed> latestProposals = new HashMap<>();
 
   private final SetMultimap<LogEntry, String> acceptors =
       MultimapBuilder.linkedHashKeys().treeSetValues().build();
@@ -44,54 +44,54 @@ final class PaxosSteps extends NodeSteps {
   @Override
   void process(NodeEvent event) {
     switch (event) {
-      case IncarnationEvent.Applied applies -> apply(applies);
-      case PaxosEvent.Asked asked -> ask(asked);
-      case PaxosEvent.Promised promised -> promise(promised);
-      case PaxosEvent.Proposed proposes -> propose(proposes);
-      case PaxosEvent.Accepted accepted -> accept(accepted);
-      case PaxosEvent.AllowedRead allowed -> allowRead(allowed);
+      case IncarnationEvent.Applied appliedEvent -> onChosenApplied(appliedEvent);
+      case PaxosEvent.SentPrepare prepare -> onPrepare(prepare);
+      case PaxosEvent.Promised promised -> onPromised(promised);
+      case PaxosEvent.Proposed proposal -> onProposed(proposal);
+      case PaxosEvent.Accepted accepted -> onAccepted(accepted);
+      case PaxosEvent.AllowedRead allowed -> onReadAllowed(allowed);
       default -> processCommon(event);
     }
   }
 
-  private Weight weightOf(NodeEvent event) {
-    return isProof(event) ? Weight.PROOF : Weight.BACKGROUND;
+  private Importance weightOf(NodeEvent event) {
+    return isEvidence(event) ? Importance.ESSENTIAL : Importance.BACKGROUND;
   }
 
-  private void ask(PaxosEvent.Asked asked) {
-    firstSlots.put(asked.number(), asked.firstSlot());
-    if (isNew("asked " + asked.node() + " " + asked.number())) {
+  private void onPrepare(PaxosEvent.SentPrepare prepare) {
+    firstSlots.put(prepare.number(), prepare.firstSlot());
+    if (markSeen("asked " + prepare.node() + " " + prepare.number())) {
       addStep(
-          asked,
-          weightOf(asked),
+          prepare,
+          weightOf(prepare),
           "asks for promises under number %d, for slots %d and up"
-              .formatted(asked.number(), asked.firstSlot()));
+              .formatted(prepare.number(), prepare.firstSlot()));
     }
   }
 
-  private void promise(PaxosEvent.Promised promised) {
+  private void onPromised(PaxosEvent.Promised promised) {
     if (!promisers.put(promised.number(), promised.node())) {
       return;
     }
-    String word =
+    String text =
         "promises %s to accept nothing below %d".formatted(promised.proposer(), promised.number());
     List<String> omitted = omitted(promised);
-    List<String> found =
+    List<String> reportedValues =
         promised.accepted().stream()
             .filter(accepted -> subject.includes(accepted.entry()))
-            .map(accepted -> slot(accepted.entry()) + " under " + accepted.number())
+            .map(accepted -> describeSlot(accepted.entry()) + " under " + accepted.number())
             .toList();
     if (!omitted.isEmpty()) {
-      addProof(
+      addEssentialStep(
           promised,
-          word + ", and does not report that it has accepted " + ScreenText.listed(omitted));
-    } else if (!found.isEmpty()) {
+          text + ", and does not report that it has accepted " + ScreenText.joinWithAnd(omitted));
+    } else if (!reportedValues.isEmpty()) {
       addStep(
           promised,
           weightOf(promised),
-          word + ", and reports that it has accepted " + ScreenText.listed(found));
-    } else if (isProof(promised)) {
-      addProof(promised, word);
+          text + ", and reports that it has accepted " + ScreenText.joinWithAnd(reportedValues));
+    } else if (isEvidence(promised)) {
+      addEssentialStep(promised, text);
     }
   }
 
@@ -108,41 +108,42 @@ final class PaxosSteps extends NodeSteps {
         .filter(entry ->
             promised.accepted().stream()
                 .noneMatch(reported -> reported.entry().index() == entry.index()))
-        .map(PaxosSteps::slot)
+        .map(PaxosSteps::describeSlot)
         .toList();
   }
 
-  private void propose(PaxosEvent.Proposed proposes) {
-    LogEntry entry = proposes.entry();
-    if (proposed.putIfAbsent(List.of(entry.index(), proposes.number()), entry) != null) {
+  private void onProposed(PaxosEvent.Proposed proposal) {
+    LogEntry entry = proposal.entry();
+    if (entryBySlotAndBallot.putIfAbsent(List.of(entry.index(), proposal.number()), entry)
+        != null) {
       return;
     }
-    if (isNew("used " + proposes.number())) {
-      Set<String> by = promisers.get(proposes.number());
+    if (markSeen("used " + proposal.number())) {
+      Set<String> nodes = promisers.get(proposal.number());
       addStep(
-          proposes,
-          by.isEmpty() ? Weight.PROOF : Weight.TURN,
+          proposal,
+          nodes.isEmpty() ? Importance.ESSENTIAL : Importance.TURNING_POINT,
           "proposes under number "
-              + proposes.number()
-              + (by.isEmpty()
+              + proposal.number()
+              + (nodes.isEmpty()
                   ? ", without a promise from any other node"
-                  : ", with the promises of " + ScreenText.listed(List.copyOf(by))));
+                  : ", with the promises of " + ScreenText.joinWithAnd(List.copyOf(nodes))));
     }
     if (!subject.includes(entry)) {
       return;
     }
-    PaxosEvent.Proposed before = proposals.put(entry.index(), proposes);
+    PaxosEvent.Proposed before = latestProposals.put(entry.index(), proposal);
     if (before == null || isSameValue(before.entry(), entry)) {
-      addStep(proposes, Weight.BACKGROUND, "proposes " + slot(entry));
+      addStep(proposal, Importance.BACKGROUND, "proposes " + describeSlot(entry));
     } else {
-      addProof(
-          proposes,
+      addEssentialStep(
+          proposal,
           "proposes %s under %d, where %s had proposed %s under %d"
               .formatted(
-                  slot(entry),
-                  proposes.number(),
+                  describeSlot(entry),
+                  proposal.number(),
                   before.node(),
-                  value(before.entry()),
+                  describeValue(before.entry()),
                   before.number()));
     }
   }
@@ -151,8 +152,8 @@ final class PaxosSteps extends NodeSteps {
     return one.term() == other.term() && Objects.equals(one.proposal(), other.proposal());
   }
 
-  private void accept(PaxosEvent.Accepted accepted) {
-    LogEntry entry = proposed.get(List.of(accepted.slot(), accepted.number()));
+  private void onAccepted(PaxosEvent.Accepted accepted) {
+    LogEntry entry = entryBySlotAndBallot.get(List.of(accepted.slot(), accepted.number()));
     if (entry != null && subject.includes(entry)) {
       acceptors.put(entry, accepted.node());
     }
@@ -162,40 +163,40 @@ final class PaxosSteps extends NodeSteps {
    * Adds a step for a read that is allowed at a slot before a relevant chosen value, which explains
    * a stale read.
    */
-  private void allowRead(PaxosEvent.AllowedRead allowed) {
+  private void onReadAllowed(PaxosEvent.AllowedRead allowed) {
     if (chosen != null && allowed.slot() < chosen.index() && !subject.invocations().isEmpty()) {
-      addProof(
+      addEssentialStep(
           allowed,
           "lets %s answer a read as of slot %d, but %s is chosen"
-              .formatted(allowed.reader(), allowed.slot(), slot(chosen)));
+              .formatted(allowed.reader(), allowed.slot(), describeSlot(chosen)));
     }
   }
 
-  private void apply(IncarnationEvent.Applied applies) {
-    applied(applies);
-    LogEntry entry = applies.entry();
-    if (entry.proposal() == null || !subject.includes(entry) || !isNew("applied " + entry)) {
+  private void onChosenApplied(IncarnationEvent.Applied appliedEvent) {
+    onApplied(appliedEvent);
+    LogEntry entry = appliedEvent.entry();
+    if (entry.proposal() == null || !subject.includes(entry) || !markSeen("applied " + entry)) {
       return; // Only the first node to apply an entry is shown.
     }
     if (chosen == null || chosen.index() < entry.index()) {
       chosen = entry;
     }
-    Set<String> by = acceptors.get(entry);
+    Set<String> nodes = acceptors.get(entry);
     addStep(
-        applies,
-        Weight.BACKGROUND,
+        appliedEvent,
+        Importance.BACKGROUND,
         "applies "
-            + slot(entry)
-            + (by.isEmpty()
+            + describeSlot(entry)
+            + (nodes.isEmpty()
                 ? ""
-                : ", which " + ScreenText.listed(List.copyOf(by)) + " also accepted"));
+                : ", which " + ScreenText.joinWithAnd(List.copyOf(nodes)) + " also accepted"));
   }
 
-  private static String slot(LogEntry entry) {
-    return value(entry) + " for slot " + entry.index();
+  private static String describeSlot(LogEntry entry) {
+    return describeValue(entry) + " for slot " + entry.index();
   }
 
-  private static String value(LogEntry entry) {
+  private static String describeValue(LogEntry entry) {
     return entry.proposal() == null ? "nothing" : entry.effect().orElse("a command");
   }
 }

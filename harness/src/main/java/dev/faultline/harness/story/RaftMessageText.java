@@ -20,10 +20,10 @@ final class RaftMessageText {
                       vote(request.preVote()),
                       request.term(),
                       new LogEnd(request.lastLogTerm(), request.lastLogIndex()));
-          case RaftMessage.VoteResponse answer ->
+          case RaftMessage.VoteResponse response ->
               "%s as its %s for term %d"
                   .formatted(
-                      answer.granted() ? "yes" : "no", vote(answer.preVote()), answer.term());
+                      response.granted() ? "yes" : "no", vote(response.preVote()), response.term());
           case RaftMessage.AppendRequest request ->
               "%s to follow %s, with commit index %d"
                   .formatted(
@@ -32,16 +32,17 @@ final class RaftMessageText {
                           : "entries up to entry " + request.entries().getLast().index(),
                       new LogEnd(request.prevLogTerm(), request.prevLogIndex()),
                       request.commitIndex());
-          case RaftMessage.AppendResponse answer when answer.accepted() ->
-              "an acknowledgment of all entries up to " + answer.matchIndex();
-          case RaftMessage.AppendResponse answer when !answer.isToEarlierTerm() ->
-              "a rejection that asks for entries from %d on".formatted(answer.conflictIndex());
-          case RaftMessage.ReadIndexResponse answer ->
-              "a reply that read %d must see entry %d".formatted(answer.token(), answer.index());
+          case RaftMessage.AppendResponse response when response.accepted() ->
+              "an acknowledgment of all entries up to " + response.matchIndex();
+          case RaftMessage.AppendResponse response when !response.isToEarlierTerm() ->
+              "a rejection that asks for entries from %d on".formatted(response.conflictIndex());
+          case RaftMessage.ReadIndexResponse response ->
+              "a reply that read %d must see entry %d"
+                  .formatted(response.token(), response.index());
           case SnapshotMessage.Part part ->
               "part %d of a snapshot up to entry %d".formatted(part.number(), part.index());
-          case SnapshotMessage.Wanted wanted ->
-              "a request for part %d of its snapshot".formatted(wanted.number());
+          case SnapshotMessage.Wanted request ->
+              "a request for part %d of its snapshot".formatted(request.number());
           default -> null;
         });
   }

@@ -5,9 +5,9 @@ import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
 import dev.faultline.harness.simulation.bundled.ServerInvariant;
-import dev.faultline.harness.story.Story.StoryStep.Weight;
+import dev.faultline.harness.story.Story.StoryStep.Importance;
 import dev.faultline.harness.system.NodeEvent;
-import dev.faultline.harness.system.Promise;
+import dev.faultline.harness.system.SafetyInvariant;
 import dev.faultline.raft.core.RaftMessage;
 import dev.faultline.results.text.ScreenText;
 import java.util.HashMap;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class RaftSteps extends NodeSteps {
 
   /** The invariants that can be violated by the handling of a single message. */
-  private static final Promise[] PER_MESSAGE_INVARIANTS = {
+  private static final SafetyInvariant[] PER_MESSAGE_INVARIANTS = {
     ServerInvariant.VOTES_IF_IT_CAN,
     ServerInvariant.MAJORITY_ELECTS,
     ServerInvariant.MAJORITY_COMMITS,
@@ -32,16 +32,16 @@ final class RaftSteps extends NodeSteps {
   private static final int MAX_READS = 3;
 
   /** The last write shown for each key, until the key is deleted. */
-  private final Map<String, String> written = new HashMap<>();
+  private final Map<String, String> lastWriteByKey = new HashMap<>();
 
   /** The time of each node's latest start. */
   private final Map<String, Long> beginNanos = new HashMap<>();
 
   /** The latest read index request, by node name and request number. */
-  private final Map<String, RaftEvent.AskedRead> questions = new HashMap<>();
+  private final Map<String, RaftEvent.RequestedReadIndex> readRequests = new HashMap<>();
 
   /** The most recent responses to read index requests. */
-  private final Queue<RaftEvent.AllowedRead> allowances = EvictingQueue.create(MAX_READS);
+  private final Queue<RaftEvent.AllowedRead> readIndexResponses = EvictingQueue.create(MAX_READS);
 
   /** The last relevant entry that any leader has committed. */
   private @Nullable LogEntry committed;
@@ -53,64 +53,70 @@ final class RaftSteps extends NodeSteps {
   @Override
   void process(NodeEvent event) {
     switch (event) {
-      case IncarnationEvent.Applied applies -> applied(applies);
-      case RaftEvent.Voted voted -> vote(voted);
-      case RaftEvent.PreVoted would -> {
-        if (isProof(would)) {
-          addProof(
-              would, "grants %s a pre-vote for term %d".formatted(would.candidate(), would.term()));
+      case IncarnationEvent.Applied appliedEvent -> onApplied(appliedEvent);
+      case RaftEvent.Voted voted -> onVoted(voted);
+      case RaftEvent.PreVoted preVote -> {
+        if (isEvidence(preVote)) {
+          addEssentialStep(
+              preVote,
+              "grants %s a pre-vote for term %d".formatted(preVote.candidate(), preVote.term()));
         }
       }
-      case RaftEvent.Led led -> {
-        forget(led.node() + " is to leave");
+      case RaftEvent.BecameLeader elected -> {
+        unmarkSeen(elected.node() + " is to leave");
         addStep(
-            led,
-            Weight.TURN,
+            elected,
+            Importance.TURNING_POINT,
             "leads term %d%s"
                 .formatted(
-                    led.term(),
-                    led.voters().isEmpty()
+                    elected.term(),
+                    elected.voters().isEmpty()
                         ? ""
-                        : ", with the votes of " + ScreenText.listed(led.voters())));
+                        : ", with the votes of " + ScreenText.joinWithAnd(elected.voters())));
       }
-      case RaftEvent.Appended appended -> append(appended);
-      case RaftEvent.Cut cut ->
+      case RaftEvent.Appended appended -> onAppended(appended);
+      case RaftEvent.Truncated truncation ->
           addStep(
-              cut,
-              cut.lost().stream().anyMatch(subject::includes) ? Weight.PROOF : Weight.TURN,
-              (cut.leader() == null ? "" : "follows " + cut.leader() + " and ")
+              truncation,
+              truncation.lost().stream().anyMatch(subject::includes)
+                  ? Importance.ESSENTIAL
+                  : Importance.TURNING_POINT,
+              (truncation.leader() == null ? "" : "follows " + truncation.leader() + " and ")
                   + "discards "
-                  + list(cut.lost()));
-      case RaftEvent.Committed commits -> commit(commits);
-      case RaftEvent.AllowedRead allowed -> allowRead(allowed);
-      case RaftEvent.AnsweredEarly early -> {
+                  + describeEntries(truncation.lost()));
+      case RaftEvent.Committed commitEvent -> onCommitted(commitEvent);
+      case RaftEvent.AllowedRead allowed -> onReadAllowed(allowed);
+      case RaftEvent.AcknowledgedEarly early -> {
         if (subject.includes(early.entry())) {
-          addProof(
+          addEssentialStep(
               early,
-              "acknowledges " + entry(early.entry()) + " to its client before it is committed");
+              "acknowledges "
+                  + describeEntry(early.entry())
+                  + " to its client before it is committed");
         }
       }
       case NodeEvent.Sent late when violatesPerMessageInvariant() ->
           RaftMessageText.of(late.message())
-              .ifPresent(words ->
-                  addProof(late, "sends %s %s, which is delayed".formatted(late.peer(), words)));
-      case IncarnationEvent.HeardLast heard -> onLastMessage(heard);
-      case RaftEvent.AskedToLeave asked -> {
-        if (subject.isLivenessFailure() && isNew(asked.node() + " is to leave")) {
+              .ifPresent(text ->
+                  addEssentialStep(
+                      late, "sends %s %s, which is delayed".formatted(late.peer(), text)));
+      case IncarnationEvent.FailedOnMessage received -> onLastMessage(received);
+      case RaftEvent.SelfRemovalRequested request -> {
+        if (subject.isLivenessFailure() && markSeen(request.node() + " is to leave")) {
           addStep(
-              asked,
-              Weight.TURN,
+              request,
+              Importance.TURNING_POINT,
               "is asked to remove itself, and must transfer its leadership first");
         }
       }
-      case RaftEvent.AskedRead asked -> onReadRequest(asked);
+      case RaftEvent.RequestedReadIndex request -> onReadRequest(request);
       case NodeEvent.Failed failed -> {
-        if (subject.violates(ServerInvariant.READS_ARE_CURRENT) && isNew("reads")) {
-          allowances.forEach(this::addReadIndex);
+        if (subject.violates(ServerInvariant.READS_ARE_CURRENT) && markSeen("reads")) {
+          readIndexResponses.forEach(this::addReadIndex);
         }
         processCommon(failed);
       }
-      case NodeEvent.Began began -> {
+      case NodeEvent.Started began -> {
         beginNanos.put(began.node(), began.nanos());
         processCommon(began);
       }
@@ -122,24 +128,24 @@ final class RaftSteps extends NodeSteps {
    * Adds a step for the last message that a node received before it failed, if handling that
    * message may be the cause.
    */
-  private void onLastMessage(IncarnationEvent.HeardLast heard) {
-    List<String> answers =
-        heard.answers().stream()
-            .filter(answer ->
-                answer instanceof RaftMessage.VoteResponse
-                    == heard.message() instanceof RaftMessage.VoteRequest)
-            .flatMap(answer -> RaftMessageText.of(answer).stream())
+  private void onLastMessage(IncarnationEvent.FailedOnMessage received) {
+    List<String> replies =
+        received.responses().stream()
+            .filter(reply ->
+                reply instanceof RaftMessage.VoteResponse
+                    == received.message() instanceof RaftMessage.VoteRequest)
+            .flatMap(reply -> RaftMessageText.of(reply).stream())
             .toList();
-    RaftMessageText.of(heard.message())
+    RaftMessageText.of(received.message())
         .filter(unused -> violatesPerMessageInvariant())
-        .ifPresent(words ->
-            addProof(
-                heard,
+        .ifPresent(text ->
+            addEssentialStep(
+                received,
                 "receives from %s %s%s"
                     .formatted(
-                        heard.peer(),
-                        words,
-                        answers.isEmpty() ? "" : "; it replies with " + answers.getFirst())));
+                        received.peer(),
+                        text,
+                        replies.isEmpty() ? "" : "; it replies with " + replies.getFirst())));
   }
 
   private boolean violatesPerMessageInvariant() {
@@ -150,50 +156,52 @@ final class RaftSteps extends NodeSteps {
    * Adds a step if a node reuses a request number from before its restart, since a delayed response
    * could then be matched to the wrong read.
    */
-  private void onReadRequest(RaftEvent.AskedRead asked) {
-    RaftEvent.AskedRead before = questions.put(asked.node() + " " + asked.token(), asked);
-    long begun = beginNanos.getOrDefault(asked.node(), Long.MIN_VALUE);
+  private void onReadRequest(RaftEvent.RequestedReadIndex request) {
+    RaftEvent.RequestedReadIndex before =
+        readRequests.put(request.node() + " " + request.token(), request);
+    long startNanos = beginNanos.getOrDefault(request.node(), Long.MIN_VALUE);
     if (before != null
-        && before.nanos() < begun
-        && isNew("read numbers of " + asked.node() + " " + begun)) {
-      addProof(
-          asked,
+        && before.nanos() < startNanos
+        && markSeen("read numbers of " + request.node() + " " + startNanos)) {
+      addEssentialStep(
+          request,
           "asks %s for a read index with request number %d, which it also used before its restart"
-              .formatted(asked.leader(), asked.token()));
+              .formatted(request.leader(), request.token()));
     }
   }
 
-  private void vote(RaftEvent.Voted voted) {
+  private void onVoted(RaftEvent.Voted voted) {
     String vote = "votes for " + voted.candidate() + " in term " + voted.term();
-    if (!isNew(voted.node() + " " + vote)) {
+    if (!markSeen(voted.node() + " " + vote)) {
       return; // This vote was already shown.
     }
-    if (voted.own().compareTo(voted.candidates()) > 0) {
-      addProof(
+    if (voted.voterLogEnd().compareTo(voted.candidateLogEnd()) > 0) {
+      addEssentialStep(
           voted,
           "%s, whose log ends with %s; its own ends with %s"
-              .formatted(vote, voted.candidates(), voted.own()));
-    } else if (isProof(voted)) {
-      addProof(voted, vote);
-      disk.voted(voted.node());
+              .formatted(vote, voted.candidateLogEnd(), voted.voterLogEnd()));
+    } else if (isEvidence(voted)) {
+      addEssentialStep(voted, vote);
+      disk.onVoted(voted.node());
     }
   }
 
-  private void append(RaftEvent.Appended appended) {
+  private void onAppended(RaftEvent.Appended appended) {
     LogEntry entry = appended.entry();
     // After a deletion, the same write is shown again.
     if (entry.key() != null && entry.value() == null) {
-      forget("held " + written.remove(entry.key()));
+      unmarkSeen("held " + lastWriteByKey.remove(entry.key()));
     }
     if (LogEntry.MEMBERS.equals(entry.key())) {
-      if (isNew("held " + entry)) {
-        addStep(appended, weightOfMembers(entry), "appends " + entry(entry) + " to its log");
+      if (markSeen("held " + entry)) {
+        addStep(
+            appended, weightOfMembers(entry), "appends " + describeEntry(entry) + " to its log");
       }
-    } else if (subject.includes(entry) && isNew("held " + effectKey(entry))) {
+    } else if (subject.includes(entry) && markSeen("held " + effectKey(entry))) {
       if (entry.key() != null && entry.value() != null) {
-        written.put(entry.key(), effectKey(entry));
+        lastWriteByKey.put(entry.key(), effectKey(entry));
       }
-      addStep(appended, Weight.BACKGROUND, "appends " + entry(entry) + " to its log");
+      addStep(appended, Importance.BACKGROUND, "appends " + describeEntry(entry) + " to its log");
     }
   }
 
@@ -201,10 +209,10 @@ final class RaftSteps extends NodeSteps {
    * Returns the importance of a membership entry. Membership defines the majority, so it is
    * relevant to every invariant among nodes.
    */
-  private Weight weightOfMembers(LogEntry entry) {
+  private Importance weightOfMembers(LogEntry entry) {
     return subject.includes(entry)
-        ? Weight.PROOF
-        : subject.invocations().isEmpty() ? Weight.TURN : Weight.BACKGROUND;
+        ? Importance.ESSENTIAL
+        : subject.invocations().isEmpty() ? Importance.TURNING_POINT : Importance.BACKGROUND;
   }
 
   /**
@@ -214,28 +222,28 @@ final class RaftSteps extends NodeSteps {
     return entry.effect().orElse(entry.toString());
   }
 
-  private void commit(RaftEvent.Committed commits) {
+  private void onCommitted(RaftEvent.Committed commitEvent) {
     String holders =
-        switch (commits.holders().size()) {
+        switch (commitEvent.storedOn().size()) {
           case 0 -> "disks of no node";
-          case 1 -> "disk of " + commits.holders().getFirst();
-          default -> "disks of " + ScreenText.listed(commits.holders());
+          case 1 -> "disk of " + commitEvent.storedOn().getFirst();
+          default -> "disks of " + ScreenText.joinWithAnd(commitEvent.storedOn());
         };
-    for (LogEntry entry : commits.entries()) {
+    for (LogEntry entry : commitEvent.entries()) {
       if (LogEntry.MEMBERS.equals(entry.key())) {
-        if (isNew("committed " + entry)) {
+        if (markSeen("committed " + entry)) {
           addStep(
-              commits,
+              commitEvent,
               weightOfMembers(entry),
               "commits the membership change in entry " + entry.index());
         }
-      } else if (subject.includes(entry) && isNew("committed " + effectKey(entry))) {
+      } else if (subject.includes(entry) && markSeen("committed " + effectKey(entry))) {
         committed = entry;
         boolean isNamed = subject.about().entries().contains(entry.index());
         addStep(
-            commits,
-            isNamed ? Weight.PROOF : Weight.BACKGROUND,
-            "commits " + entry(entry) + ", which is on the " + holders);
+            commitEvent,
+            isNamed ? Importance.ESSENTIAL : Importance.BACKGROUND,
+            "commits " + describeEntry(entry) + ", which is on the " + holders);
       }
     }
   }
@@ -245,13 +253,14 @@ final class RaftSteps extends NodeSteps {
    * leader chose that index.
    */
   private void addReadIndex(RaftEvent.AllowedRead allowed) {
-    RaftEvent.AskedRead asked = questions.get(allowed.reader() + " " + allowed.token());
-    if (asked != null) {
-      addProof(
-          asked,
-          "asks %s for the read index of its read %d".formatted(asked.leader(), asked.token()));
+    RaftEvent.RequestedReadIndex request =
+        readRequests.get(allowed.reader() + " " + allowed.token());
+    if (request != null) {
+      addEssentialStep(
+          request,
+          "asks %s for the read index of its read %d".formatted(request.leader(), request.token()));
     }
-    addProof(
+    addEssentialStep(
         allowed,
         "tells %s that its read %d has to see entry %d%s"
             .formatted(
@@ -264,15 +273,15 @@ final class RaftSteps extends NodeSteps {
   }
 
   /** Adds a step for a read index below a relevant committed entry, which explains a stale read. */
-  private void allowRead(RaftEvent.AllowedRead allowed) {
-    allowances.add(allowed);
+  private void onReadAllowed(RaftEvent.AllowedRead allowed) {
+    readIndexResponses.add(allowed);
     if (committed != null
         && allowed.index() < committed.index()
         && !subject.invocations().isEmpty()) {
-      addProof(
+      addEssentialStep(
           allowed,
           "lets %s answer a read as of entry %d, but %s is committed"
-              .formatted(allowed.reader(), allowed.index(), entry(committed)));
+              .formatted(allowed.reader(), allowed.index(), describeEntry(committed)));
     }
   }
 }

@@ -3,7 +3,7 @@ package dev.faultline.harness.story;
 import dev.faultline.checkers.About;
 import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.ServerInvariant;
-import dev.faultline.harness.story.Story.StoryStep.Weight;
+import dev.faultline.harness.story.Story.StoryStep.Importance;
 import dev.faultline.harness.system.NodeEvent;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,19 +15,19 @@ final class SnapshotSteps {
 
   private final Subject subject;
   private final StepSink sink;
-  private final Weight weight;
+  private final Importance weight;
 
   /** For each node, the senders already shown as sending it a snapshot. Reset when one arrives. */
   private final Map<String, Set<String>> senders = new HashMap<>();
 
   /** The last entry index of each snapshot that any node has written. */
-  private final Set<Long> keptIndexes = new HashSet<>();
+  private final Set<Long> storedIndexes = new HashSet<>();
 
   /** The hash of each snapshot part when it was first sent. */
-  private final Map<String, Integer> parts = new HashMap<>();
+  private final Map<String, Integer> partHashes = new HashMap<>();
 
   /** The most recently requested part of each snapshot transfer. */
-  private final Map<String, Integer> wanted = new HashMap<>();
+  private final Map<String, Integer> lastRequestedParts = new HashMap<>();
 
   SnapshotSteps(Subject subject, StepSink sink) {
     this.subject = subject;
@@ -38,16 +38,16 @@ final class SnapshotSteps {
                 ServerInvariant.SAME_SNAPSHOT,
                 ServerInvariant.LOG_COMPACTION,
                 ServerInvariant.REGULAR_SNAPSHOTS)
-            ? Weight.PROOF
-            : Weight.BACKGROUND;
+            ? Importance.ESSENTIAL
+            : Importance.BACKGROUND;
   }
 
   /** Processes the next event, and adds a step if it is relevant. */
   void process(NodeEvent event) {
     switch (event) {
-      case IncarnationEvent.SentPart sent -> send(sent);
-      case IncarnationEvent.WantedPart wants -> onPartRequested(wants);
-      case IncarnationEvent.KeptSnapshot kept -> onStored(kept);
+      case IncarnationEvent.SentSnapshotChunk sent -> onPartSent(sent);
+      case IncarnationEvent.RequestedSnapshotChunk request -> onPartRequested(request);
+      case IncarnationEvent.SavedSnapshot stored -> onStored(stored);
       case IncarnationEvent.SentSnapshot sent -> {
         if (senders.computeIfAbsent(sent.peer(), unused -> new HashSet<>()).add(sent.node())) {
           sink.addStep(
@@ -58,39 +58,40 @@ final class SnapshotSteps {
                   .formatted(sent.peer(), sent.index()));
         }
       }
-      case IncarnationEvent.TookSnapshot took -> onInstalled(took);
-      case IncarnationEvent.RefusedSnapshot refused -> {
+      case IncarnationEvent.InstalledSnapshot installed -> onInstalled(installed);
+      case IncarnationEvent.IgnoredSnapshot refused -> {
         senders.remove(refused.node());
         sink.addStep(
             refused,
             weight,
             "ignores a snapshot up to entry %d, because it has committed entry %d"
-                .formatted(refused.index(), refused.committed()));
+                .formatted(refused.index(), refused.commitIndex()));
       }
       default -> {}
     }
   }
 
-  private void send(IncarnationEvent.SentPart sent) {
-    String part = sent.node() + " " + sent.transfer() + " " + sent.part();
-    Integer first = parts.putIfAbsent(part, sent.hash());
+  private void onPartSent(IncarnationEvent.SentSnapshotChunk sent) {
+    String part = sent.node() + " " + sent.transferId() + " " + sent.chunk();
+    Integer first = partHashes.putIfAbsent(part, sent.hash());
     if (first != null && first != sent.hash()) {
       sink.addStep(
           sent,
-          Weight.PROOF,
+          Importance.ESSENTIAL,
           "resends %s part %d of the snapshot up to entry %d, with different contents"
-              .formatted(sent.peer(), sent.part(), sent.index()));
+              .formatted(sent.peer(), sent.chunk(), sent.index()));
     }
   }
 
-  private void onPartRequested(IncarnationEvent.WantedPart wants) {
-    Integer before = wanted.put(wants.peer() + " " + wants.transfer(), wants.part());
-    if (before != null && wants.part() < before) {
+  private void onPartRequested(IncarnationEvent.RequestedSnapshotChunk request) {
+    Integer before =
+        lastRequestedParts.put(request.peer() + " " + request.transferId(), request.chunk());
+    if (before != null && request.chunk() < before) {
       sink.addStep(
-          wants,
+          request,
           weight,
           "requests the snapshot of %s from part %d on, after it had requested part %d"
-              .formatted(wants.peer(), wants.part(), before));
+              .formatted(request.peer(), request.chunk(), before));
     }
   }
 
@@ -98,33 +99,33 @@ final class SnapshotSteps {
    * Adds a step for a stored snapshot. If the finding is that a node stopped taking snapshots, it
    * matters that the node installed a newer one while writing its own.
    */
-  private void onStored(IncarnationEvent.KeptSnapshot kept) {
+  private void onStored(IncarnationEvent.SavedSnapshot stored) {
     About about = subject.about();
     if (subject.violates(ServerInvariant.REGULAR_SNAPSHOTS)
-        && about.nodes().contains(kept.node())
-        && kept.index() < about.entries().getFirst()) {
+        && about.nodes().contains(stored.node())
+        && stored.index() < about.entries().getFirst()) {
       sink.addStep(
-          kept,
-          Weight.PROOF,
+          stored,
+          Importance.ESSENTIAL,
           "finishes writing its own snapshot, which it started before it installed the one up to entry "
               + about.entries().getFirst());
-    } else if (weight == Weight.PROOF && keptIndexes.add(kept.index())) {
+    } else if (weight == Importance.ESSENTIAL && storedIndexes.add(stored.index())) {
       sink.addStep( // Only the first node to store it is shown.
-          kept,
-          Weight.BACKGROUND,
-          "has stored a snapshot up to entry " + kept.index() + ", replacing its log");
+          stored,
+          Importance.BACKGROUND,
+          "has stored a snapshot up to entry " + stored.index() + ", replacing its log");
     }
   }
 
-  private void onInstalled(IncarnationEvent.TookSnapshot took) {
-    senders.remove(took.node());
-    boolean older = took.index() <= took.committed();
+  private void onInstalled(IncarnationEvent.InstalledSnapshot installed) {
+    senders.remove(installed.node());
+    boolean older = installed.index() <= installed.commitIndex();
     sink.addStep(
-        took,
-        older ? Weight.PROOF : Weight.TURN,
+        installed,
+        older ? Importance.ESSENTIAL : Importance.TURNING_POINT,
         "installs a snapshot up to entry "
-            + took.index()
+            + installed.index()
             + ", replacing its log"
-            + (older ? ", though it had committed entry " + took.committed() : ""));
+            + (older ? ", though it had committed entry " + installed.commitIndex() : ""));
   }
 }

@@ -3,7 +3,7 @@ package dev.faultline.harness.story;
 import com.google.common.collect.Streams;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
 import dev.faultline.harness.story.Story.StoryStep;
-import dev.faultline.harness.story.Story.StoryStep.Weight;
+import dev.faultline.harness.story.Story.StoryStep.Importance;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.raft.core.RaftMessage;
 import dev.faultline.raft.node.Snapshots.SnapshotMessage;
@@ -31,36 +31,40 @@ record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
   /**
    * A follower counts as lagging if its leader's log last grew more than this long after its own.
    */
-  private static final long STUCK_NANOS = 1_000_000_000;
+  private static final long LAG_THRESHOLD_NANOS = 1_000_000_000;
 
   /** Returns the steps, given the last message of each type between each pair of nodes. */
-  List<StoryStep> of(Collection<NodeEvent.Sent> lastMessages) {
-    Optional<RaftEvent.Led> elected =
+  List<StoryStep> explain(Collection<NodeEvent.Sent> lastMessages) {
+    Optional<RaftEvent.BecameLeader> elected =
         Streams.findLast(
-            events.stream().filter(RaftEvent.Led.class::isInstance).map(RaftEvent.Led.class::cast));
+            events.stream()
+                .filter(RaftEvent.BecameLeader.class::isInstance)
+                .map(RaftEvent.BecameLeader.class::cast));
     List<NodeEvent.Sent> messages =
         lastMessages.stream()
             .filter(sent -> elected.isEmpty() || !isObsolete(sent, elected.get()))
             .sorted(Comparator.comparingLong(NodeEvent::nanos))
             .toList();
     // The same message to several peers becomes one step, at the time of the last.
-    Map<List<String>, List<NodeEvent.Sent>> alike = new LinkedHashMap<>();
+    Map<List<String>, List<NodeEvent.Sent>> bySenderAndText = new LinkedHashMap<>();
     for (NodeEvent.Sent sent : messages) {
       RaftMessageText.of(sent.message())
           .filter(unused -> isRelevant(sent, messages))
-          .map(words -> List.of(sent.node(), words))
-          .ifPresent(key -> alike.computeIfAbsent(key, unused -> new ArrayList<>()).add(sent));
+          .map(text -> List.of(sent.node(), text))
+          .ifPresent(
+              key -> bySenderAndText.computeIfAbsent(key, unused -> new ArrayList<>()).add(sent));
     }
     List<StoryStep> steps = new ArrayList<>();
-    alike.forEach((key, all) -> {
-      String peers = ScreenText.listed(all.stream().map(NodeEvent.Sent::peer).sorted().toList());
+    bySenderAndText.forEach((key, all) -> {
+      String peers =
+          ScreenText.joinWithAnd(all.stream().map(NodeEvent.Sent::peer).sorted().toList());
       steps.add(
           new StoryStep(
               Math.min(endNanos, all.getLast().nanos()),
-              Weight.PROOF,
+              Importance.ESSENTIAL,
               key.getFirst() + " last sends " + peers + " " + key.getLast()));
     });
-    steps.addAll(members());
+    steps.addAll(membershipSteps());
     return steps;
   }
 
@@ -68,7 +72,7 @@ record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
    * Returns whether a message is obsolete: it was sent before the last election, or is a late vote
    * for it.
    */
-  private static boolean isObsolete(NodeEvent.Sent sent, RaftEvent.Led elected) {
+  private static boolean isObsolete(NodeEvent.Sent sent, RaftEvent.BecameLeader elected) {
     return sent.nanos() <= elected.nanos()
         || (sent.message() instanceof RaftMessage.VoteResponse vote
             && !vote.preVote()
@@ -100,11 +104,14 @@ record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
         || messages.stream()
             .anyMatch(sent ->
                 switch (sent.message()) {
-                  case RaftMessage.AppendResponse answer ->
-                      sent.node().equals(node) && !answer.accepted() && !answer.isToEarlierTerm();
+                  case RaftMessage.AppendResponse response ->
+                      sent.node().equals(node)
+                          && !response.accepted()
+                          && !response.isToEarlierTerm();
                   case RaftMessage.AppendRequest unused ->
                       sent.peer().equals(node)
-                          && lastAppendNanos(node) < lastAppendNanos(sent.node()) - STUCK_NANOS;
+                          && lastAppendNanos(node)
+                              < lastAppendNanos(sent.node()) - LAG_THRESHOLD_NANOS;
                   default -> false;
                 });
   }
@@ -121,33 +128,33 @@ record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
   /**
    * Returns steps that show each node's view of the membership, if the membership has ever changed.
    */
-  private List<StoryStep> members() {
-    SortedMap<String, RaftEvent.HasMembers> last = new TreeMap<>();
+  private List<StoryStep> membershipSteps() {
+    SortedMap<String, RaftEvent.MembershipChanged> last = new TreeMap<>();
     for (NodeEvent event : events) {
-      if (event instanceof RaftEvent.HasMembers has) {
-        last.put(has.node(), has);
+      if (event instanceof RaftEvent.MembershipChanged membership) {
+        last.put(membership.node(), membership);
       }
     }
-    if (last.values().stream().allMatch(has -> has.index() == 0)) {
+    if (last.values().stream().allMatch(membership -> membership.index() == 0)) {
       return List.of();
     }
     Map<String, List<String>> views = new LinkedHashMap<>();
-    last.forEach(
-        (node, has) -> views.computeIfAbsent(view(has), unused -> new ArrayList<>()).add(node));
+    last.forEach((node, membership) ->
+        views.computeIfAbsent(view(membership), unused -> new ArrayList<>()).add(node));
     return views.entrySet().stream()
         .map(view ->
             new StoryStep(
                 endNanos,
-                Weight.PROOF,
-                "in the log of " + ScreenText.listed(view.getValue()) + " " + view.getKey()))
+                Importance.ESSENTIAL,
+                "in the log of " + ScreenText.joinWithAnd(view.getValue()) + " " + view.getKey()))
         .toList();
   }
 
-  private static String view(RaftEvent.HasMembers has) {
-    return has.members().isEmpty()
+  private static String view(RaftEvent.MembershipChanged membership) {
+    return membership.members().isEmpty()
         ? "there are no members yet"
         : "the members are "
-            + has.members()
-            + (has.index() == 0 ? "" : ", as of entry " + has.index());
+            + membership.members()
+            + (membership.index() == 0 ? "" : ", as of entry " + membership.index());
   }
 }

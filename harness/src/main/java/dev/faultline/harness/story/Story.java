@@ -10,7 +10,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.harness.run.NemesisEvents;
-import dev.faultline.harness.story.Story.StoryStep.Weight;
+import dev.faultline.harness.story.Story.StoryStep.Importance;
 import dev.faultline.results.FaultDescription;
 import dev.faultline.results.LeaderTimeline;
 import dev.faultline.results.PowerFailure;
@@ -40,7 +40,7 @@ public final class Story {
    */
   private static final int MAX_REPEATS = 3;
 
-  private static final String FAULT = "fault: ";
+  private static final String FAULT_PREFIX = "fault: ";
 
   /** Steps within this time before the finding most likely caused it, and count as essential. */
   private static final long FINAL_WINDOW_NANOS = 1_000_000;
@@ -53,7 +53,8 @@ public final class Story {
    * @param results the result of each checker
    * @param nodes the events of the run's nodes
    */
-  public static List<StoryStep> of(History history, List<CheckResult> results, NodeStory nodes) {
+  public static List<StoryStep> of(
+      History history, List<CheckResult> results, NodeEventCollector nodes) {
     Subject subject = Subject.of(history, results);
     long endNanos = history.timeNanos(history.indexOf(subject.finding().events().getLast()));
     FaultWindows nemesis = FaultWindows.of(history);
@@ -64,9 +65,9 @@ public final class Story {
       steps.add(
           new StoryStep(
               failure.timeNanos(),
-              failure.nodes().size() > 1 ? Weight.PROOF : Weight.TURN,
+              failure.nodes().size() > 1 ? Importance.ESSENTIAL : Importance.TURNING_POINT,
               "brief power loss on %s; unsynced writes are lost"
-                  .formatted(ScreenText.listed(failure.nodes()))));
+                  .formatted(ScreenText.joinWithAnd(failure.nodes()))));
     }
     if (nodes.isEmpty()) {
       LeaderTimeline.of(nemesis)
@@ -74,13 +75,16 @@ public final class Story {
           .forEach(term ->
               steps.add(
                   new StoryStep(
-                      term.fromNanos(), Weight.TURN, term.node() + " is observed as the leader")));
+                      term.fromNanos(),
+                      Importance.TURNING_POINT,
+                      term.node() + " is observed as the leader")));
     }
     steps.removeIf(step -> step.nanos() > endNanos);
     steps.sort(Comparator.comparingLong(StoryStep::nanos));
     List<StoryStep> selected = new ArrayList<>(select(steps, endNanos - FINAL_WINDOW_NANOS));
     selected.add(
-        new StoryStep(endNanos, Weight.PROOF, "=> " + withoutTime(history, subject.finding())));
+        new StoryStep(
+            endNanos, Importance.ESSENTIAL, "=> " + withoutTime(history, subject.finding())));
     return selected;
   }
 
@@ -96,12 +100,18 @@ public final class Story {
         || (fault.isStopped() && fault.startNanos() == fault.stopNanos())) {
       return List.of(); // It never started. A fault too short to be observed may still matter.
     }
-    String what = ScreenText.plain(FaultDescription.what(fault));
-    StoryStep begin = new StoryStep(fault.startNanos(), Weight.TURN, FAULT + what);
-    String text = ScreenText.plain(FaultDescription.end(fault));
+    String description = ScreenText.withPlainSpaces(FaultDescription.describe(fault));
+    StoryStep begin =
+        new StoryStep(fault.startNanos(), Importance.TURNING_POINT, FAULT_PREFIX + description);
+    String text = ScreenText.withPlainSpaces(FaultDescription.describeEnd(fault));
     return fault.isStopped()
         ? List.of(
-            begin, new StoryStep(fault.stopNanos(), Weight.TURN, text, /* endOf= */ begin.text()))
+            begin,
+            new StoryStep(
+                fault.stopNanos(),
+                Importance.TURNING_POINT,
+                text,
+                /* faultStartText= */ begin.text()))
         : List.of(begin);
   }
 
@@ -110,12 +120,12 @@ public final class Story {
    * with it.
    */
   private static String withoutTime(History history, Finding finding) {
-    if (!finding.is(LogsChecker.Trouble.EXITED)) {
+    if (!finding.is(LogsChecker.LogAnomaly.EXITED)) {
       return finding.claim();
     }
     Json exit = history.value(history.indexOf(finding.events().getLast()));
     String reason = Members.text(exit, "reason");
-    return Members.member(exit, Phase.ABOUT) instanceof Json.Obj
+    return Members.member(exit, Phase.SUBJECT) instanceof Json.Obj
         ? LogsChecker.INVARIANT_VIOLATED + ": " + reason
         : Members.text(exit, "node") + " crashed" + (reason.isEmpty() ? "" : ": " + reason);
   }
@@ -124,8 +134,8 @@ public final class Story {
   public static List<String> lines(List<StoryStep> story, int width) {
     List<String> lines = new ArrayList<>();
     for (StoryStep step : story) {
-      String lead = String.format(Locale.ROOT, "%9s s  ", NumberText.seconds(step.nanos()));
-      lines.addAll(ScreenText.wrap(lead, step.text(), width));
+      String prefix = String.format(Locale.ROOT, "%9s s  ", NumberText.seconds(step.nanos()));
+      lines.addAll(ScreenText.wrap(prefix, step.text(), width));
     }
     return lines;
   }
@@ -134,41 +144,43 @@ public final class Story {
    * Selects the steps to show. The most important are kept first and, among equals, those closest
    * to the finding.
    */
-  static List<StoryStep> select(List<StoryStep> known, long finalWindowNanos) {
-    Map<String, Integer> alike = new HashMap<>();
-    List<StoryStep> fresh =
-        known.reversed().stream()
+  static List<StoryStep> select(List<StoryStep> candidates, long finalWindowNanos) {
+    Map<String, Integer> repeatCounts = new HashMap<>();
+    List<StoryStep> withoutRepeats =
+        candidates.reversed().stream()
             .filter(step ->
-                step.weight() == Weight.PROOF
-                    || alike.merge(withoutNode(step), 1, Integer::sum) <= MAX_REPEATS)
+                step.importance() == Importance.ESSENTIAL
+                    || repeatCounts.merge(withoutNode(step), 1, Integer::sum) <= MAX_REPEATS)
             .toList();
-    List<StoryStep> needed =
-        Stream.of(Weight.PROOF, Weight.TURN, Weight.BACKGROUND)
-            .flatMap(weight ->
-                fresh.stream()
+    List<StoryStep> selected =
+        Stream.of(Importance.ESSENTIAL, Importance.TURNING_POINT, Importance.BACKGROUND)
+            .flatMap(importance ->
+                withoutRepeats.stream()
                     .filter(step ->
-                        weight
-                            == (step.nanos() >= finalWindowNanos ? Weight.PROOF : step.weight())))
+                        importance
+                            == (step.nanos() >= finalWindowNanos
+                                ? Importance.ESSENTIAL
+                                : step.importance())))
             .limit(MAX_STEPS)
             .toList();
-    return withoutOrphanedEnds(known.stream().filter(needed::contains).toList());
+    return withoutOrphanedEnds(candidates.stream().filter(selected::contains).toList());
   }
 
   private static String withoutNode(StoryStep step) {
     String text = step.text();
-    boolean isFault = text.startsWith(FAULT) || !step.endOf().isEmpty();
+    boolean isFault = text.startsWith(FAULT_PREFIX) || !step.faultStartText().isEmpty();
     return isFault ? text : text.substring(text.indexOf(' ') + 1);
   }
 
   /** Drops the end of each fault whose start is not in the story. */
   private static List<StoryStep> withoutOrphanedEnds(List<StoryStep> steps) {
-    List<String> open = new ArrayList<>();
+    List<String> startedFaults = new ArrayList<>();
     List<StoryStep> selected = new ArrayList<>();
     for (StoryStep step : steps) {
-      if (step.text().startsWith(FAULT)) {
-        open.add(step.text());
+      if (step.text().startsWith(FAULT_PREFIX)) {
+        startedFaults.add(step.text());
       }
-      if (step.endOf().isEmpty() || open.remove(step.endOf())) {
+      if (step.faultStartText().isEmpty() || startedFaults.remove(step.faultStartText())) {
         selected.add(step);
       }
     }
@@ -179,24 +191,25 @@ public final class Story {
    * A candidate step for a story.
    *
    * @param nanos when it happened, in history time
-   * @param weight its importance
+   * @param importance its importance
    * @param text a clause that describes what happened
-   * @param endOf if this step ends a fault, the text of the step that began it; otherwise empty
+   * @param faultStartText if this step ends a fault, the text of the step that began it; otherwise
+   *     empty
    */
-  public record StoryStep(long nanos, Weight weight, String text, String endOf) {
+  public record StoryStep(long nanos, Importance importance, String text, String faultStartText) {
 
-    StoryStep(long nanos, Weight weight, String text) {
-      this(nanos, weight, text, "");
+    StoryStep(long nanos, Importance importance, String text) {
+      this(nanos, importance, text, "");
     }
 
     /** The importance of a step, in ascending order. */
-    public enum Weight {
+    public enum Importance {
       /** Context that is shown if there is room. */
       BACKGROUND,
       /** A turning point: a change of leader, of the running nodes, or of their connectivity. */
-      TURN,
+      TURNING_POINT,
       /** Essential for understanding the finding. */
-      PROOF
+      ESSENTIAL
     }
   }
 }

@@ -13,7 +13,7 @@ import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.harness.simulation.ClusterInvariant;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.ServerInvariant;
-import dev.faultline.harness.system.Promise;
+import dev.faultline.harness.system.SafetyInvariant;
 import dev.faultline.results.FindingEvidence;
 import dev.faultline.workloads.coordination.LockOperation;
 import java.util.Arrays;
@@ -86,8 +86,10 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
     return operations instanceof Json.Array(List<Json> all)
         ? all.stream()
             .flatMap(each ->
-                each instanceof Json.Array(List<Json> words) && words.size() == 3 && !isRead(words)
-                    ? Stream.of(write(text(words.get(1)), text(words.getLast())))
+                each instanceof Json.Array(List<Json> fields)
+                        && fields.size() == 3
+                        && !isRead(fields)
+                    ? Stream.of(write(text(fields.get(1)), text(fields.getLast())))
                     : null)
             .toList()
         : List.of();
@@ -118,9 +120,10 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
     return !about().revisions().isEmpty();
   }
 
-  /** Returns whether the finding is a violation of one of the invariants in {@code promises}. */
-  boolean violates(Promise... promises) {
-    return Arrays.stream(promises).anyMatch(promise -> promise.word().equals(about().which()));
+  /** Returns whether the finding is a violation of one of the invariants in {@code invariants}. */
+  boolean violates(SafetyInvariant... invariants) {
+    return Arrays.stream(invariants)
+        .anyMatch(invariant -> invariant.word().equals(about().which()));
   }
 
   /** Returns whether the finding involves the content or the index of {@code entry}. */
@@ -148,26 +151,26 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
    * acquired.
    */
   private static Set<String> revocations(History history, int invocation) {
-    Set<String> losses = new LinkedHashSet<>();
-    losses.add(write(history.key(invocation) + ".lock", DELETED));
+    Set<String> deletions = new LinkedHashSet<>();
+    deletions.add(write(history.key(invocation) + ".lock", DELETED));
     if (completionMeta(history, invocation).get(LockOperation.LEASE)
         instanceof Json.Int(long lease)) {
-      losses.add(write("lease " + lease, DELETED));
+      deletions.add(write("lease " + lease, DELETED));
     }
-    String place = place(history, invocation);
-    if (place != null) {
-      losses.add(write(place, DELETED));
-      losses.add(write(lease(place), DELETED));
+    String queueKey = place(history, invocation);
+    if (queueKey != null) {
+      deletions.add(write(queueKey, DELETED));
+      deletions.add(write(lease(queueKey), DELETED));
     }
-    return losses;
+    return deletions;
   }
 
   /**
    * Returns the lease of a wait queue key, named as in log entries; an empty string if the key has
    * none.
    */
-  static String lease(String place) {
-    Matcher lease = QUEUE_KEY.matcher(place);
+  static String lease(String queueKey) {
+    Matcher lease = QUEUE_KEY.matcher(queueKey);
     return lease.matches() ? "lease " + Long.parseUnsignedLong(lease.group(1), 16) : "";
   }
 
@@ -176,8 +179,8 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
    */
   static @Nullable String place(History history, int invocation) {
     return completionMeta(history, invocation).get(LockOperation.STORE_KEY)
-            instanceof Json.Text(String it)
-        ? it
+            instanceof Json.Text(String key)
+        ? key
         : null;
   }
 
@@ -196,13 +199,14 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
   }
 
   /** Returns whether an operation is read-only. */
-  static boolean onlyReads(History history, int invocation) {
+  static boolean isReadOnly(History history, int invocation) {
     return switch (history.f(invocation)) {
       case "read" -> true;
       case "txn" ->
           history.value(invocation) instanceof Json.Array(List<Json> parts)
               && parts.stream()
-                  .allMatch(part -> part instanceof Json.Array(List<Json> words) && isRead(words));
+                  .allMatch(
+                      part -> part instanceof Json.Array(List<Json> fields) && isRead(fields));
       default -> false;
     };
   }
@@ -216,7 +220,7 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
   }
 
   /** Returns whether the operation invoked at index {@code invocation} has a known outcome. */
-  static boolean isAnswered(History history, int invocation) {
+  static boolean hasKnownOutcome(History history, int invocation) {
     int completion = history.counterpart(invocation);
     return completion >= 0 && history.type(completion) != EventType.INFO;
   }

@@ -66,10 +66,11 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
 
   /** Returns a copy without the steps named {@code ids}, and without those that wait for them. */
   public Candidate withoutSteps(Collection<String> ids) {
-    List<FaultStep> left = plan.steps().stream().filter(step -> !ids.contains(step.id())).toList();
+    List<FaultStep> remaining =
+        plan.steps().stream().filter(step -> !ids.contains(step.id())).toList();
     List<String> orphans =
-        left.stream().filter(step -> waitsFor(step, ids)).map(FaultStep::id).toList();
-    Candidate smaller = with(new FaultPlan(left));
+        remaining.stream().filter(step -> waitsFor(step, ids)).map(FaultStep::id).toList();
+    Candidate smaller = with(new FaultPlan(remaining));
     return orphans.isEmpty() ? smaller : smaller.withoutSteps(orphans);
   }
 
@@ -88,7 +89,8 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
     Candidate smaller = withoutSteps(ids);
     Scenario scenario = scenario();
     int nodes = scenario.cluster().nodes();
-    Set<SimulatorFeature> features = new LinkedHashSet<>(scenario.world().always());
+    Set<SimulatorFeature> features =
+        new LinkedHashSet<>(scenario.simulatorFaults().forcedFeatures());
     for (SimulatorFeature feature : SimulatorFeature.values()) {
       if (feature.isNeededBy(plan, nodes) && !feature.isNeededBy(smaller.plan, nodes)) {
         features.add(feature);
@@ -96,7 +98,7 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
     }
     return smaller.with(
         SimulatorFaultOptions.ALWAYS,
-        features.stream().map(SimulatorFeature::word).collect(Collectors.joining(",")));
+        features.stream().map(SimulatorFeature::label).collect(Collectors.joining(",")));
   }
 
   /** Returns a copy without the faults that need more nodes than the cluster has. */
@@ -119,10 +121,10 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
     return with(Scenario.SEED, seed).with(SimulatorFaultOptions.BRANCH, "");
   }
 
-  /** Prepares a run whose directory, if it gets one, is created in {@code runs}. */
-  public RunSetup prepare(Path runs) {
+  /** Prepares a run whose directory, if it gets one, is created in {@code runsDirectory}. */
+  public RunSetup prepare(Path runsDirectory) {
     Scenario scenario = scenario().withPlan(plan);
-    return RunSetup.of(scenario, runs, reproductionCommand(scenario));
+    return RunSetup.of(scenario, runsDirectory, reproductionCommand(scenario));
   }
 
   /**
@@ -134,22 +136,24 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
         || !scenario.cluster().plugins().isEmpty()) {
       return List.of();
     }
-    GivenOptions ofSystem = GivenOptions.NONE.withDefaultsOf(scenario.system());
-    List<String> words = new ArrayList<>(List.of("run"));
+    GivenOptions systemDefaults = GivenOptions.NONE.withDefaultsOf(scenario.system());
+    List<String> arguments = new ArrayList<>(List.of("run"));
     for (ScenarioKey<?> key : Scenario.keys()) {
       Optional<String> text = options.text(key);
-      boolean isStandard =
-          text.isEmpty() || (text.get().equals(key.defaultText()) && ofSystem.text(key).isEmpty());
+      boolean isDefault =
+          text.isEmpty()
+              || (text.get().equals(key.defaultText()) && systemDefaults.text(key).isEmpty());
       boolean isUnused =
-          !scenario.unused(List.of(key)).isEmpty()
+          !scenario.unusedWarnings(List.of(key)).isEmpty()
               || (key.equals(UpgradeSettings.UPGRADE_TO)
                   && !plan.kinds().contains(StandardFault.UPGRADE));
-      if (!isStandard && !OMITTED_KEYS.contains(key) && !isUnused) {
-        words.addAll(key.arguments(text.get()));
+      if (!isDefault && !OMITTED_KEYS.contains(key) && !isUnused) {
+        arguments.addAll(key.arguments(text.get()));
       }
     }
-    words.addAll(List.of("--" + FaultSettings.PLAN.word(), new PlanJson().writeInLine(plan)));
-    return List.of(ShellCommand.of(words));
+    arguments.addAll(
+        List.of("--" + FaultSettings.PLAN.word(), new PlanJson().writeSingleLine(plan)));
+    return List.of(ShellCommand.of(arguments));
   }
 
   /** Returns the resolved scenario. Its plan option may differ from this candidate's plan. */

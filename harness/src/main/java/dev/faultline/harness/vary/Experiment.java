@@ -14,7 +14,7 @@ public interface Experiment<V extends Variation> {
    * Returns whether an INVALID run may be {@linkplain ExperimentRunner#store stored} later. If so,
    * the experiment must either store its outcome or {@linkplain RunOutcome#discard discard} it.
    */
-  default boolean keeps(V variation, RunOutcome outcome) {
+  default boolean shouldRetain(V variation, RunOutcome outcome) {
     return false;
   }
 

@@ -3,7 +3,6 @@ package dev.faultline.harness.vary;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
-import dev.faultline.harness.run.KeptRun;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunReport;
@@ -11,7 +10,8 @@ import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.SimulatedRun;
-import dev.faultline.harness.story.NodeStory;
+import dev.faultline.harness.run.StorableRun;
+import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.results.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ import java.util.function.Predicate;
 public final class ExperimentRunner {
 
   private final Optional<Path> out;
-  private final CompletableFuture<?> end;
+  private final CompletableFuture<?> cancellation;
   private final RunSeries series = new RunSeries();
 
   /**
@@ -38,19 +38,19 @@ public final class ExperimentRunner {
    *
    * @param out the parent of run directories; may be empty if all runs are simulated, and none is
    *     stored
-   * @param end abandons the run in progress, and ends every experiment, when it completes
+   * @param cancellation abandons the run in progress, and ends every experiment, when it completes
    */
-  public ExperimentRunner(Optional<Path> out, CompletableFuture<?> end) {
+  public ExperimentRunner(Optional<Path> out, CompletableFuture<?> cancellation) {
     this.out = out;
-    this.end = end;
-    var unused = end.thenRun(series::interrupt);
+    this.cancellation = cancellation;
+    var unused = cancellation.thenRun(series::interrupt);
   }
 
   /** Runs {@code experiment}, and returns whether it was completed in time. */
   public <V extends Variation> boolean run(Experiment<V> experiment)
       throws IOException, EnvironmentException {
     for (Optional<V> next = experiment.next(); next.isPresent(); next = experiment.next()) {
-      if (end.isDone()) {
+      if (cancellation.isDone()) {
         return false;
       }
       V variation = next.get();
@@ -61,13 +61,14 @@ public final class ExperimentRunner {
                 variation,
                 logs,
                 run ->
-                    run.verdict() instanceof Verdict.Invalid && experiment.keeps(variation, run));
+                    run.verdict() instanceof Verdict.Invalid
+                        && experiment.shouldRetain(variation, run));
         if (outcome.isEmpty()) {
           return false;
         }
         experiment.record(variation, outcome.get());
       } catch (EnvironmentException e) {
-        if (end.isDone()) {
+        if (cancellation.isDone()) {
           return false; // The nodes were interrupted while they started.
         }
         experiment.recordError(variation, e);
@@ -79,47 +80,52 @@ public final class ExperimentRunner {
   }
 
   /** Returns empty if the run was abandoned. */
-  private Optional<RunOutcome> execute(Variation variation, Path logs, Predicate<RunOutcome> keeps)
+  private Optional<RunOutcome> execute(
+      Variation variation, Path logs, Predicate<RunOutcome> shouldRetain)
       throws IOException, EnvironmentException {
     Candidate candidate = variation.nextRun();
     try (RunSetup setup = candidate.prepare(out.orElse(Path.of("")))) {
       RunRequest request = setup.request();
       if (request.simulator().isEmpty()) {
-        return runOnCluster(candidate, request, keeps);
+        return runOnCluster(candidate, request, shouldRetain);
       }
       if (request.simulatesPrograms() && out.isPresent()) {
-        return simulateInDirectory(candidate, request, keeps);
+        return simulateInDirectory(candidate, request, shouldRetain);
       }
-      return SimulatedRun.of(request.with(variation.watch()), logs, end)
+      return SimulatedRun.of(request.with(variation.watch()), logs, cancellation)
           .map(run ->
               RunOutcome.of(candidate, run, out.isEmpty() ? Optional.of(logs) : Optional.empty()));
     }
   }
 
   private Optional<RunOutcome> runOnCluster(
-      Candidate candidate, RunRequest request, Predicate<RunOutcome> keeps)
+      Candidate candidate, RunRequest request, Predicate<RunOutcome> shouldRetain)
       throws IOException, EnvironmentException {
     RunReport report = series.execute(new Run(request, RunListener.SILENT));
     RunOutcome outcome = RunOutcome.of(candidate, report);
-    if (keeps.test(outcome)) {
-      return Optional.of(outcome.storedAs(report, new NodeStory()));
+    if (shouldRetain.test(outcome)) {
+      return Optional.of(outcome.storedAs(report, new NodeEventCollector()));
     }
     FileTree.delete(report.directory().path());
     return report.exitCode() == ExitCode.INTERRUPTED ? Optional.empty() : Optional.of(outcome);
   }
 
   private Optional<RunOutcome> simulateInDirectory(
-      Candidate candidate, RunRequest request, Predicate<RunOutcome> keeps)
+      Candidate candidate, RunRequest request, Predicate<RunOutcome> shouldRetain)
       throws IOException, EnvironmentException {
-    NodeStory nodes = new NodeStory();
-    KeptRun kept = new KeptRun(request.with(nodes));
+    NodeEventCollector nodeEvents = new NodeEventCollector();
+    StorableRun storable = new StorableRun(request.with(nodeEvents));
     try {
-      return kept.carryOut(end, run -> keeps.test(RunOutcome.of(candidate, run, Optional.empty())))
+      return storable
+          .execute(
+              cancellation,
+              run -> shouldRetain.test(RunOutcome.of(candidate, run, Optional.empty())))
           .map(run -> RunOutcome.of(candidate, run, Optional.empty()))
-          .map(run -> kept.report().map(report -> run.storedAs(report, nodes)).orElse(run));
+          .map(
+              run -> storable.report().map(report -> run.storedAs(report, nodeEvents)).orElse(run));
     } finally {
-      if (kept.report().isEmpty() && kept.directory().isPresent()) {
-        FileTree.delete(kept.directory().get());
+      if (storable.report().isEmpty() && storable.directory().isPresent()) {
+        FileTree.delete(storable.directory().get());
       }
     }
   }
@@ -130,10 +136,10 @@ public final class ExperimentRunner {
       outcome.stored().get().report().directory().makeLatest();
       return outcome.stored().get();
     }
-    NodeStory nodes = new NodeStory();
+    NodeEventCollector nodeEvents = new NodeEventCollector();
     try (RunSetup setup = outcome.candidate().prepare(out.orElseThrow())) {
       return new RunOutcome.Stored(
-          new Run(setup.request().with(nodes), RunListener.SILENT).execute(), nodes);
+          new Run(setup.request().with(nodeEvents), RunListener.SILENT).execute(), nodeEvents);
     }
   }
 }

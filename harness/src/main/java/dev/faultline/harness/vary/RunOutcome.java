@@ -7,7 +7,7 @@ import dev.faultline.harness.FileTree;
 import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.simulation.sites.SiteCount;
-import dev.faultline.harness.story.NodeStory;
+import dev.faultline.harness.story.NodeEventCollector;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +31,7 @@ public record RunOutcome(
     Optional<Stored> stored) {
 
   /** A run that has a directory, with the events of its nodes. */
-  public record Stored(RunReport report, NodeStory nodes) {}
+  public record Stored(RunReport report, NodeEventCollector nodeEvents) {}
 
   /** Returns the outcome of a simulated run that has no directory. */
   public static RunOutcome of(Candidate candidate, SimulatedRun run, Optional<Path> logs) {
@@ -57,9 +57,15 @@ public record RunOutcome(
         Optional.empty());
   }
 
-  RunOutcome storedAs(RunReport report, NodeStory nodes) {
+  RunOutcome storedAs(RunReport report, NodeEventCollector nodeEvents) {
     return new RunOutcome(
-        candidate, history, results, verdict, sites, logs, Optional.of(new Stored(report, nodes)));
+        candidate,
+        history,
+        results,
+        verdict,
+        sites,
+        logs,
+        Optional.of(new Stored(report, nodeEvents)));
   }
 
   /** Deletes the run's directory, if it has one. */

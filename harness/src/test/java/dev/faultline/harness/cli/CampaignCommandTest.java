@@ -12,9 +12,9 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.results.campaign.Campaign;
+import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
-import dev.faultline.results.campaign.Cell;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +58,7 @@ class CampaignCommandTest {
   @Tag("nightly")
   @Test
   void theMergeOfEightPartsEqualsTheCampaignInOnePiece() throws IOException {
-    Kept whole = campaign("whole");
+    StoredCampaign whole = campaign("whole");
     List<String> merge = new ArrayList<>(List.of("campaign", "merge"));
     for (int index = 0; index < 8; index++) {
       campaign("part" + index, "--shard-index", index + "/8");
@@ -66,12 +66,12 @@ class CampaignCommandTest {
     }
     merge.addAll(List.of("--out", directory.resolve("merged").toString()));
     run(merge.toArray(String[]::new));
-    Kept merged = CampaignDirectory.open(directory.resolve("merged"));
+    StoredCampaign merged = CampaignDirectory.open(directory.resolve("merged"));
 
     assertThat(merged.campaign().cells()).hasSize(8).allMatch(cell -> cell.outcome() != null);
     for (int i = 0; i < 8; i++) {
-      Cell one = whole.campaign().cells().get(i);
-      Cell other = merged.campaign().cells().get(i);
+      CampaignCell one = whole.campaign().cells().get(i);
+      CampaignCell other = merged.campaign().cells().get(i);
       assertThat(other.seed()).isEqualTo(one.seed());
       assertThat(other.options()).isEqualTo(one.options());
       assertThat(outcome(other).sentence()).isEqualTo(outcome(one).sentence());
@@ -79,14 +79,14 @@ class CampaignCommandTest {
       assertThat(history(merged, other)).hasSameTextualContentAs(history(whole, one));
     }
     assertThat(merged.campaign().exitCode()).isEqualTo(whole.campaign().exitCode());
-    assertThat(merged.campaign().shard().whole()).isTrue();
+    assertThat(merged.campaign().shard().unsharded()).isTrue();
   }
 
   @Tag("nightly")
   @Test
   void runsThatAreMadeSideBySideAreTheSame() throws IOException {
-    Kept oneByOne = campaign("one", "--runs", "1");
-    Kept atOnce = campaign("several", "--runs", "1", "--threads", "3");
+    StoredCampaign oneByOne = campaign("one", "--runs", "1");
+    StoredCampaign atOnce = campaign("several", "--runs", "1", "--threads", "3");
 
     assertThat(atOnce.campaign().cells()).hasSize(4).allMatch(cell -> cell.outcome() != null);
     for (int i = 0; i < 4; i++) {
@@ -113,7 +113,7 @@ class CampaignCommandTest {
     Map<ScenarioKey<?>, String> options = new LinkedHashMap<>();
     options.put(ClusterSettings.PROGRAM, "/bin/false");
 
-    CampaignPlan.Planned without = CampaignPlan.of(campaign, options, new Seed(1));
+    CampaignPlan.PlannedRuns without = CampaignPlan.of(campaign, options, new Seed(1));
     assertThat(without.cells()).hasSize(1);
     assertThat(without.skipped())
         .singleElement()
@@ -121,7 +121,7 @@ class CampaignCommandTest {
         .contains("upgrade.mixed", "--upgrade-to");
 
     options.put(UpgradeSettings.UPGRADE_TO, "/bin/true");
-    List<Cell> cells = CampaignPlan.of(campaign, options, new Seed(1)).cells();
+    List<CampaignCell> cells = CampaignPlan.of(campaign, options, new Seed(1)).cells();
     assertThat(cells).hasSize(2);
     assertThat(cells.get(1).options())
         .containsEntry("program", "/bin/true")
@@ -148,10 +148,10 @@ class CampaignCommandTest {
   @Tag("nightly")
   @Test
   void aKilledCampaignGoesOnWithWhatItHasNotFinished() throws IOException {
-    Kept first = campaign("out");
+    StoredCampaign first = campaign("out");
     Campaign whole = first.campaign();
-    List<Cell> cells = new ArrayList<>(whole.cells());
-    Cell lost = cells.get(3);
+    List<CampaignCell> cells = new ArrayList<>(whole.cells());
+    CampaignCell lost = cells.get(3);
     cells.set(3, lost.with(lost.options(), lost.expectedNanos()));
     new Campaign(
             whole.version(),
@@ -169,7 +169,7 @@ class CampaignCommandTest {
             whole.inputs())
         .write(first.directory().json());
 
-    Kept resumed = campaign("out", "--resume");
+    StoredCampaign resumed = campaign("out", "--resume");
 
     assertThat(resumed.directory()).isEqualTo(first.directory());
     assertThat(resumed.campaign().ended()).isNotNull();
@@ -218,7 +218,7 @@ class CampaignCommandTest {
     Campaign campaign = CampaignDirectory.open(directory.resolve("known")).campaign();
     assertThat(campaign.name()).isEqualTo("vor der Übergabe");
     assertThat(campaign.cells())
-        .extracting(Cell::describeSystem)
+        .extracting(CampaignCell::describeSystem)
         .containsExactly("raft with leader-local-read");
     assertThat(refused(Files.readString(file), "--deviation", "no-such-bug"))
         .contains("no system in this campaign has the deviation 'no-such-bug'");
@@ -275,12 +275,13 @@ class CampaignCommandTest {
     assertThat(start("nights").status()).isEqualTo(1);
     // Which of the two shows the bug may change with the server.
     Campaign both = CampaignDirectory.open(directory.resolve("nights")).campaign();
-    Cell sound =
+    CampaignCell sound =
         both.cells().stream().filter(cell -> outcome(cell).passed()).findFirst().orElseThrow();
     Files.writeString(file, system + "seeds: [" + sound.seed() + "]\n");
 
     assertThat(start("nights", "--keep", "2").err()).doesNotContain("deleted");
-    Path runs = CampaignDirectory.all(directory.resolve("nights")).getFirst().directory().runs();
+    Path runs =
+        CampaignDirectory.readAll(directory.resolve("nights")).getFirst().directory().runs();
     Path killed = Files.createDirectory(runs.resolve("2026-11-23T15-45-20Z-killed"));
     Files.createFile(killed.resolve("scenario.yaml"));
     Path anotherThing = Files.createDirectory(runs.resolve("notes"));
@@ -290,12 +291,12 @@ class CampaignCommandTest {
     assertThat(third.err()).contains("deleted 3 runs of earlier campaigns");
     assertThat(killed).doesNotExist();
     assertThat(anotherThing).exists();
-    List<Kept> nights = CampaignDirectory.all(directory.resolve("nights"));
+    List<StoredCampaign> nights = CampaignDirectory.readAll(directory.resolve("nights"));
     assertThat(nights).hasSize(3);
-    Kept first = nights.getFirst();
+    StoredCampaign first = nights.getFirst();
     assertThat(first.campaign().cells())
         .allSatisfy(cell ->
-            assertThat(Files.exists(history(first, cell))).isEqualTo(outcome(cell).broken()));
+            assertThat(Files.exists(history(first, cell))).isEqualTo(outcome(cell).failed()));
     assertThat(history(nights.get(1), nights.get(1).campaign().cells().getFirst())).doesNotExist();
     assertThat(history(nights.get(2), nights.get(2).campaign().cells().getFirst())).exists();
     assertThat(start("nights", "--keep", "0").err()).contains("--keep must be at least 1");
@@ -307,7 +308,8 @@ class CampaignCommandTest {
     Files.writeString(
         file, SMALL.replace("seeds: 2", "seeds: 1").replace("[register, append]", "register"));
     campaign("nights");
-    Path first = CampaignDirectory.all(directory.resolve("nights")).getFirst().directory().path();
+    Path first =
+        CampaignDirectory.readAll(directory.resolve("nights")).getFirst().directory().path();
     long size = FileTree.sizeBytes(first);
     // Room for three, but for a little.
     String most = (3 * size - size / 10) / 1024 + "k";
@@ -332,7 +334,7 @@ class CampaignCommandTest {
     return ran.err();
   }
 
-  private Kept campaign(String out, String... options) throws IOException {
+  private StoredCampaign campaign(String out, String... options) throws IOException {
     Ran ran = start(out, options);
     assertThat(ran.status()).as(ran.err()).isIn(0, 2); // So short a run may prove nothing.
     return CampaignDirectory.open(directory.resolve(out));
@@ -345,11 +347,11 @@ class CampaignCommandTest {
     return run(words.toArray(String[]::new));
   }
 
-  private static RunOutcome outcome(Cell cell) {
+  private static RunOutcome outcome(CampaignCell cell) {
     return Objects.requireNonNull(cell.outcome());
   }
 
-  private static Path history(Kept kept, Cell cell) {
+  private static Path history(StoredCampaign kept, CampaignCell cell) {
     return kept.directory()
         .path()
         .resolve(Objects.requireNonNull(outcome(cell).directory()))

@@ -30,7 +30,7 @@ class CheckScreenTest {
             1,
             1);
     StringWriter out = new StringWriter();
-    new CheckScreen(new PrintWriter(out), CheckScreen.ENDLESS).showOrders(result, null);
+    new CheckScreen(new PrintWriter(out), CheckScreen.UNLIMITED_WIDTH).showOrders(result, null);
     assertThat(out.toString().lines())
         .containsExactly(
             "  order of a: [4]",
@@ -52,7 +52,7 @@ class CheckScreenTest {
     new CheckScreen(new PrintWriter(out), 60)
         .show(
             Path.of("my  own.ndjson"),
-            new HistoryCheck.Checked(OptionalLong.empty(), result, null, 7_287),
+            new HistoryCheck.Result(OptionalLong.empty(), result, null, 7_287),
             "a hint");
     assertThat(out.toString().lines())
         .containsExactly(

@@ -40,7 +40,7 @@ class ConfirmCommandTest {
   }
 
   private Path latest() {
-    return RunDirectory.follow(directory.resolve("latest"));
+    return RunDirectory.resolvePointer(directory.resolve("latest"));
   }
 
   private Ran confirm(String... options) {

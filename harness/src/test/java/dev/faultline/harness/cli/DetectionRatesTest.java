@@ -11,9 +11,11 @@ class DetectionRatesTest {
   @Test
   void moreRunsFindMore() {
     DetectionRates rates = DetectionRates.parse("easy\t5\t5\nhard\t1\t100\nhidden\t0\t300\n");
-    assertThat(rates.expected(1)).isEqualTo(1);
-    assertThat(rates.expected(50)).as("the hard one is found by two hunts of five").isEqualTo(1);
-    assertThat(rates.expected(1_000)).isEqualTo(2);
+    assertThat(rates.expectedBugsFound(1)).isEqualTo(1);
+    assertThat(rates.expectedBugsFound(50))
+        .as("the hard one is found by two hunts of five")
+        .isEqualTo(1);
+    assertThat(rates.expectedBugsFound(1_000)).isEqualTo(2);
     assertThat(DetectionRates.parse(rates.text())).isEqualTo(rates);
   }
 

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.cluster.FailingDisks;
+import dev.faultline.harness.cluster.DiskFaultSupport;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -140,7 +140,8 @@ class DirectorySyncIT {
   @ParameterizedTest
   @CsvSource({"false, " + INVALID, "true, " + VALID})
   void throughFuse(boolean syncsDirectory, int verdict) throws Exception {
-    assumeTrue(FailingDisks.missing(ClusterKind.PROCESS).isEmpty(), "the test needs FUSE");
+    assumeTrue(
+        DiskFaultSupport.missingPrerequisite(ClusterKind.PROCESS).isEmpty(), "the test needs FUSE");
 
     var ended =
         run(

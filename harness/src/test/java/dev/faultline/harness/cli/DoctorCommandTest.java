@@ -2,8 +2,8 @@ package dev.faultline.harness.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.cli.DoctorCommand.Finding;
 import dev.faultline.harness.cli.DoctorCommand.Level;
+import dev.faultline.harness.cli.DoctorCommand.RequirementStatus;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,7 +23,7 @@ class DoctorCommandTest {
     "26, OPTIONAL",
   })
   void aJavaIsMissingOnlyWhereNothingRunsOnIt(String version, Level level) {
-    Finding finding = DoctorCommand.java(Runtime.Version.parse(version));
+    RequirementStatus finding = DoctorCommand.checkJava(Runtime.Version.parse(version));
     assertThat(finding.level()).isEqualTo(level);
     assertThat(finding.remedy().isEmpty()).isEqualTo(level == Level.OK);
   }

@@ -40,7 +40,7 @@ class ExplainCommandTest {
             "--progress=none",
             "--out=" + runs);
     assertThat(failed.status()).as(failed.out()).isEqualTo(1);
-    run = RunDirectory.follow(runs.resolve("latest"));
+    run = RunDirectory.resolvePointer(runs.resolve("latest"));
   }
 
   private Explanation explain(String timeLimit) throws IOException {

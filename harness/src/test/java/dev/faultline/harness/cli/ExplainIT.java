@@ -54,7 +54,7 @@ class ExplainIT {
                     + " --rate=50 --seed=1 --progress=none --without=loss,delay,power-loss"))
         .contains("INVALID");
     screen = faultline("explain latest --no-shrink --time-limit=20m");
-    run = RunDirectory.follow(directory.resolve("results/runs/latest"));
+    run = RunDirectory.resolvePointer(directory.resolve("results/runs/latest"));
     explanation = Explanation.read(run.resolve("explain.json"));
   }
 

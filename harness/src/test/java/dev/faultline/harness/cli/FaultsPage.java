@@ -7,7 +7,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.CapabilityTable;
 import dev.faultline.harness.cluster.CapabilityTable.Requirement;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.cluster.FailingDisks;
+import dev.faultline.harness.cluster.DiskFaultSupport;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -91,7 +91,7 @@ final class FaultsPage {
         [simulator faults](simulator-faults.md) occur in addition to these.
         """);
     for (StandardFault fault : StandardFault.values()) {
-      page.heading(2, fault.word());
+      page.heading(2, fault.label());
       page.text(markdown(fault.description()));
       page.table(
           List.of("Variant", "Effect"),
@@ -148,7 +148,7 @@ final class FaultsPage {
                         : row.platforms().stream()
                             .map(FaultsPage::name)
                             .collect(Collectors.joining(", ")),
-                    ScreenText.listed(
+                    ScreenText.joinWithAnd(
                         row.requirements().stream().map(Requirement::description).toList())))
             .toList());
   }
@@ -161,14 +161,14 @@ final class FaultsPage {
     return Stream.of(StandardFault.values())
         .flatMap(fault -> fault.variants().stream().map(variant -> new FaultSpec(fault, variant)))
         .filter(spec -> capabilities.stream().anyMatch(needs(spec)::contains))
-        .map(spec -> code(spec.kind() == StandardFault.CLOCK ? spec : spec.kind().word()))
+        .map(spec -> code(spec.kind() == StandardFault.CLOCK ? spec : spec.kind().label()))
         .distinct()
         .collect(Collectors.joining(", "));
   }
 
   private static String name(Platform platform) {
     return switch (platform) {
-      case PROCESS, DOCKER, SSH, EXISTING -> platform.kind().word();
+      case PROCESS, DOCKER, SSH, EXISTING -> platform.kind().label();
       case IN_PROCESS_SIMULATOR -> "in-process simulator";
       case JAVA_SIMULATOR -> "Java simulator";
       case LINUX_SIMULATOR -> "Linux simulator";
@@ -193,7 +193,7 @@ final class FaultsPage {
       }
       alike.forEach((cells, variants) -> {
         String label =
-            alike.size() == 1 ? code(fault.word()) : code(fault.word()) + ": " + words(variants);
+            alike.size() == 1 ? code(fault.label()) : code(fault.label()) + ": " + words(variants);
         rows.add(Stream.concat(Stream.of(label), cells.stream()).toList());
       });
     }
@@ -237,11 +237,11 @@ final class FaultsPage {
   private static String words(List<Variant> variants) {
     return variants.isEmpty()
         ? "none"
-        : variants.stream().map(variant -> code(variant.word())).collect(Collectors.joining(", "));
+        : variants.stream().map(variant -> code(variant.label())).collect(Collectors.joining(", "));
   }
 
   private static Set<Capability> needs(FaultSpec fault) {
-    return fault.kind().needs(fault.variant().orElseThrow(), NODES);
+    return fault.kind().requiredCapabilities(fault.variant().orElseThrow(), NODES);
   }
 
   /**
@@ -254,7 +254,7 @@ final class FaultsPage {
         GivenOptions.NONE.with(FaultSettings.FAULTS, hasOwnOption ? "none" : fault.toString());
     for (String option : options.split(" (?=[a-z-]+=)", -1)) {
       String[] parts = option.split("=", 2);
-      given = given.with(Scenario.named(parts[0]), parts[1]);
+      given = given.with(Scenario.keyNamed(parts[0]), parts[1]);
     }
     Scenario scenario = Scenario.resolve(given);
     try {
@@ -263,13 +263,13 @@ final class FaultsPage {
             || setup.request().supportedFaults(setup.request().links()).includes(fault);
       }
     } catch (UserError e) {
-      if (!e.where().equals(FaultSettings.FAULTS.word())) {
+      if (!e.location().equals(FaultSettings.FAULTS.word())) {
         throw e;
       }
       ClusterKind kind = scenario.cluster().kind();
       return needs(fault).contains(Capability.DISK)
           && (kind == ClusterKind.PROCESS || kind == ClusterKind.DOCKER)
-          && FailingDisks.missing(kind).isPresent();
+          && DiskFaultSupport.missingPrerequisite(kind).isPresent();
     }
   }
 }

@@ -112,8 +112,10 @@ class HuntSummaryTest {
 
   @Test
   void longHuntsShowTheirMinutes() {
-    assertThat(HuntScreen.time(Duration.ofMinutes(137).toMillis())).isEqualTo("2 h 17 min");
-    assertThat(HuntScreen.time(Duration.ofSeconds(90).toMillis())).isEqualTo("1 min 30 s");
+    assertThat(HuntScreen.formatDuration(Duration.ofMinutes(137).toMillis()))
+        .isEqualTo("2 h 17 min");
+    assertThat(HuntScreen.formatDuration(Duration.ofSeconds(90).toMillis()))
+        .isEqualTo("1 min 30 s");
   }
 
   private Ran hunt(String options) {

@@ -29,7 +29,7 @@ class LargeSystemsIT {
   @ValueSource(strings = {"consul", "mongodb", "patroni", "rabbitmq", "valkey-cluster"})
   void driversCompile(String name) {
     Scenario scenario = Scenario.resolve(GivenOptions.NONE.with(ClusterSettings.SYSTEM, name));
-    assertThat(RunSetup.ask(scenario, SystemUnderTest::name)).isEqualTo(name);
+    assertThat(RunSetup.querySystem(scenario, SystemUnderTest::name)).isEqualTo(name);
   }
 
   @Test

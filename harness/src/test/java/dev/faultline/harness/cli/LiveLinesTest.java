@@ -68,7 +68,7 @@ class LiveLinesTest {
       Duration now = Duration.ofSeconds(second);
       progress.event(now, "partition majorities-ring n1->n2, n2->n3, n3->n1 " + "x".repeat(150));
       progress.progress(
-          new RunListener.Standing(
+          new RunListener.Progress(
               now,
               Duration.ofSeconds(30),
               new OutcomeCounts(3507, 1137, 41),
@@ -90,13 +90,13 @@ class LiveLinesTest {
   void theBannerOfAKnownBugFitsATerminal() throws Exception {
     String longest = "snapshot-without-proposals";
     new RunOutput(out)
-        .opening(
+        .printHeader(
             Scenario.resolve(GivenOptions.ofOptions(Map.of(ClusterSettings.DEVIATION, longest))),
             List.of());
 
     assertThat(printed.toString().lines().limit(3))
         .anyMatch(line -> line.contains(longest))
-        .allMatch(line -> line.length() <= TerminalWidth.STANDARD);
+        .allMatch(line -> line.length() <= TerminalWidth.DEFAULT_COLUMNS);
   }
 
   @Test

@@ -53,7 +53,7 @@ class OptionAliasesTest {
   void printedCommandsUseTheNewNames() {
     var old = ScenarioOptions.commandLine(parse("run " + OLD).getCommandSpec());
 
-    String command = ScenarioOptions.again(old, null, Map.of()).getFirst();
+    String command = ScenarioOptions.reproduceCommands(old, null, Map.of()).getFirst();
 
     assertThat(command).contains(NEW.split(" "));
   }
@@ -64,7 +64,7 @@ class OptionAliasesTest {
     ShrinkCommand shrink = parse("shrink latest --for 3m").getCommand();
     CampaignCommand campaign = parse("campaign nightly --for 4m").getCommand();
 
-    assertThat(List.of(hunt.time, hunt.beside, shrink.time, campaign.time))
+    assertThat(List.of(hunt.timeLimit, hunt.baseline, shrink.timeLimit, campaign.timeLimit))
         .containsExactly("2m", "etcd", "3m", "4m");
     assertThat(given("hunt --for 2m").options()).isEmpty();
   }

@@ -33,7 +33,7 @@ class ReferencePagesTest {
   void faults(@TempDir Path directory) throws IOException {
     assumeTrue(EtcdSystem.PROGRAM.onPath().isPresent(), "etcd is not installed");
     try {
-      NodePrograms.require().checkMachine();
+      NodePrograms.require().checkHost();
     } catch (EnvironmentException e) {
       abort(e.what());
     }

@@ -50,7 +50,7 @@ class ScenarioOptionsTest {
     CommandSpec command = CommandSpec.create().name("run");
     ScenarioOptions.addTo(command, List.of());
     var unused = new CommandLine(command).parseArgs(options);
-    return ScenarioOptions.again(
+    return ScenarioOptions.reproduceCommands(
         ScenarioOptions.commandLine(command), file, Map.of(Scenario.SEED, "0x2a"));
   }
 }

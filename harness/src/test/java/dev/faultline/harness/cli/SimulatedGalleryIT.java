@@ -192,7 +192,7 @@ class SimulatedGalleryIT {
     words.addAll(List.of("--deviation=share-writes", "--beside=raft-server"));
     assertThat(run(words.toArray(String[]::new)).status()).isEqualTo(1);
     String old = "not a regression: raft-server has the same violation with this seed";
-    Path found = RunDirectory.follow(directory.resolve("latest"));
+    Path found = RunDirectory.resolvePointer(directory.resolve("latest"));
     assertThat(found.resolve("summary.md")).content().contains("not a regression");
     assertThat(found.resolve("report.html")).content().contains(old);
     assertThat(directory.resolve("hunt.json")).content().contains(old, found.toString());

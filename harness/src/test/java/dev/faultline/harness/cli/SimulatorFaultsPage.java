@@ -48,8 +48,8 @@ final class SimulatorFaultsPage {
     page.table(
         List.of("Former name", "Current name"),
         Stream.of(SimulatorFault.values())
-            .filter(fault -> !fault.word().equals(fault.storedWord()))
-            .map(fault -> List.of(code(fault.storedWord()), code(fault.word())))
+            .filter(fault -> !fault.label().equals(fault.storedName()))
+            .map(fault -> List.of(code(fault.storedName()), code(fault.label())))
             .toList());
     return page;
   }
@@ -59,7 +59,7 @@ final class SimulatorFaultsPage {
     for (SimulatorFault fault : SimulatorFault.values()) {
       if (SimulatorFault.OPT_IN.contains(fault) == optional) {
         faults.put(
-            code(fault.word()) + " (" + simulators(fault) + ")", markdown(fault.description()));
+            code(fault.label()) + " (" + simulators(fault) + ")", markdown(fault.description()));
       }
     }
     return faults;

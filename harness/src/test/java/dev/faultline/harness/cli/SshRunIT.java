@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.faultline.harness.cluster.FailingDisks;
+import dev.faultline.harness.cluster.DiskFaultSupport;
 import dev.faultline.harness.system.machine.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -198,7 +198,7 @@ class SshRunIT {
   @Tag("nightly")
   @Test
   void aServerThatAnswersBeforeItSyncsLosesWritesOnAHostsDisk() throws Exception {
-    assumeTrue(FailingDisks.mayMount(), "no disks can be mounted here");
+    assumeTrue(DiskFaultSupport.mayMount(), "no disks can be mounted here");
     String[] options = {
       "--deviation=acknowledge-before-flush",
       "--faults=disk:lost-writes",
@@ -216,7 +216,7 @@ class SshRunIT {
   @Tag("nightly")
   @Test
   void faultyDisksAreUnmountedWhenFaultlineIsKilled() throws Exception {
-    assumeTrue(FailingDisks.mayMount(), "no disks can be mounted here");
+    assumeTrue(DiskFaultSupport.mayMount(), "no disks can be mounted here");
     HarnessProcess harness =
         run("--faults=disk:full,disk:error", "--every=3s", "--fault-duration=2s", "--duration=5m");
     await().atMost(PATIENCE).until(() -> harness.said().split("fault healed: ", -1).length > 3);

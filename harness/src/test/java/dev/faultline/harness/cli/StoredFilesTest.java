@@ -8,7 +8,7 @@ import dev.faultline.harness.campaign.AcceptedFindings;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignFinding;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,8 +30,9 @@ class StoredFilesTest {
 
   @Test
   void theFindingsOfAStoredCampaignKeepTheirIdentifiers() throws Exception {
-    Kept stored = CampaignDirectory.open(campaigns());
-    Kept accepting = new Kept(stored.directory(), stored.campaign().accepting(accepted()));
+    StoredCampaign stored = CampaignDirectory.open(campaigns());
+    StoredCampaign accepting =
+        new StoredCampaign(stored.directory(), stored.campaign().withAccepted(accepted()));
 
     assertAllAccepted(new CampaignComparison(accepting, List.of()));
   }
@@ -41,13 +42,13 @@ class StoredFilesTest {
   @Test
   void acceptedFindingsMatchWhenTheCampaignRunsAgain() throws Exception {
     Path campaigns = campaigns();
-    Kept stored = CampaignDirectory.open(campaigns);
+    StoredCampaign stored = CampaignDirectory.open(campaigns);
     String seed = Objects.requireNonNull(stored.campaign().seed());
 
     Ran ran = run("campaign", CAMPAIGN, "--seed", seed, "--out", campaigns.toString());
 
     assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
-    Kept again = CampaignDirectory.open(campaigns.resolve("latest"));
+    StoredCampaign again = CampaignDirectory.open(campaigns.resolve("latest"));
     assertThat(again.directory()).isNotEqualTo(stored.directory());
     assertAllAccepted(new CampaignComparison(again, List.of(stored)));
   }

@@ -17,9 +17,9 @@ import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.nemeses.plan.Trigger;
 import dev.faultline.results.LockFile;
+import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
-import dev.faultline.results.campaign.Cell;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,13 +127,13 @@ class UntestedBuildTest {
 
   @Test
   void aReleaseCampaignCountsOnlyEntriesThatRunTheProgram() throws IOException {
-    CampaignPlan.Planned plan =
+    CampaignPlan.PlannedRuns plan =
         CampaignPlan.of(
             CampaignFile.read("release").withSeeds(1),
             Map.of(ClusterSettings.PROGRAM, directory.toString()),
             new Seed(1));
 
-    assertThat(plan.cells()).extracting(Cell::cluster).containsOnly("process");
+    assertThat(plan.cells()).extracting(CampaignCell::cluster).containsOnly("process");
     assertThat(String.join("\n", plan.skipped())).contains("containers.", "simulated.");
   }
 
@@ -172,13 +172,13 @@ class UntestedBuildTest {
 
   @Test
   void theFirstRoundIsShortenedEnoughToFit() throws IOException {
-    List<Cell> cells =
+    List<CampaignCell> cells =
         CampaignPlan.of(CampaignFile.read("release").withSeeds(1), Map.of(), new Seed(1)).cells();
     Duration limit = Duration.ofMinutes(40);
 
-    assertThat(CampaignTime.ofFirstRound(CampaignTime.shortened(cells, limit)))
+    assertThat(CampaignTime.estimateFirstRound(CampaignTime.shortenToFit(cells, limit)))
         .isBetween(limit.dividedBy(2), limit);
-    assertThat(cells.subList(0, 3)).extracting(Cell::cluster).doesNotHaveDuplicates();
+    assertThat(cells.subList(0, 3)).extracting(CampaignCell::cluster).doesNotHaveDuplicates();
   }
 
   @Tag("nightly")
@@ -204,7 +204,7 @@ class UntestedBuildTest {
   })
   void aCampaignIsNotResumedWithOtherOptions(String option, String reason) throws IOException {
     campaign(SMALL, "--label=A");
-    Kept first = interrupted();
+    StoredCampaign first = interrupted();
 
     assertThat(campaign(SMALL, "--resume " + option).err()).containsIgnoringWhitespaces(reason);
     assertThat(last().directory()).isNotEqualTo(first.directory());
@@ -215,7 +215,7 @@ class UntestedBuildTest {
   void aSeriesIsResumedOnlyWithTheSameBuild() throws IOException {
     String plugin = "--plugin=" + jar("one");
     campaign(SMALL, plugin);
-    Kept first = interrupted();
+    StoredCampaign first = interrupted();
     start(HUNT + "--faults=none " + plugin);
     campaign(SMALL, "--resume " + plugin);
     assertThat(last().directory()).isEqualTo(first.directory());
@@ -292,14 +292,14 @@ class UntestedBuildTest {
   }
 
   /** Marks the last campaign as unfinished. */
-  private Kept interrupted() throws IOException {
-    Kept last = last();
+  private StoredCampaign interrupted() throws IOException {
+    StoredCampaign last = last();
     last.campaign().endedAt(null).write(last.directory().json());
     return last;
   }
 
-  private Kept last() throws IOException {
-    return CampaignDirectory.all(directory).getLast();
+  private StoredCampaign last() throws IOException {
+    return CampaignDirectory.readAll(directory).getLast();
   }
 
   private Ran campaign(String text, String options) throws IOException {

@@ -31,7 +31,7 @@ final class WorkloadsPage {
         [Workload behavior](workload-behavior.md) describes what the clients do in detail.
         """);
     List<WorkloadFactory> all = new ArrayList<>(Workloads.ALL);
-    all.addAll(List.of(RulesWorkload.UNSAID, CommandsWorkload.FACTORY));
+    all.addAll(List.of(RulesWorkload.PLACEHOLDER_FACTORY, CommandsWorkload.FACTORY));
     for (WorkloadFactory workload : all) {
       page.heading(2, workload.name());
       page.text(markdown(workload.description()));
@@ -49,12 +49,12 @@ final class WorkloadsPage {
     all.stream()
         .flatMap(WorkloadsPage::keys)
         .forEach(key ->
-            options.put(code("--" + key.word() + " " + key.argument()), markdown(key.help())));
+            options.put(code("--" + key.word() + " " + key.placeholder()), markdown(key.help())));
     page.definitions(options);
     return page;
   }
 
   private static Stream<ScenarioKey<?>> keys(WorkloadFactory workload) {
-    return workload.options().stream().map(option -> Scenario.named(option.name()));
+    return workload.options().stream().map(option -> Scenario.keyNamed(option.name()));
   }
 }

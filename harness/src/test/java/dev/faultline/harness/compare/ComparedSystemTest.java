@@ -66,7 +66,7 @@ class ComparedSystemTest {
   }
 
   private static Scenario scenario(String system, Map<ScenarioKey<?>, String> forAll) {
-    return Scenario.resolve(ComparedSystem.parse(system).in(GivenOptions.ofOptions(forAll)));
+    return Scenario.resolve(ComparedSystem.parse(system).applyTo(GivenOptions.ofOptions(forAll)));
   }
 
   @Test

@@ -70,12 +70,12 @@ class ComparisonPlanTest {
             "slow=raft-server --fsync-delay 100",
             java.toString());
 
-    assertThat(plan.areHunted()).isTrue();
+    assertThat(plan.variesScenarios()).isTrue();
     Set<Integer> nodes = new HashSet<>();
     for (int round = 1; round <= 8; round++) {
       List<Scenario> runs = new ArrayList<>();
       for (String system : plan.names()) {
-        try (RunSetup run = plan.run(plan.seedOf(round), system, directory)) {
+        try (RunSetup run = plan.prepareRun(plan.seedOf(round), system, directory)) {
           runs.add(run.request().scenario());
         }
       }

@@ -30,8 +30,8 @@ class StoredRunsTest {
 
   @Test
   void runsOfTheFirstReleaseCanStillBeCompared() throws Exception {
-    ComparedRun.Judged good = stored("good", "run-valid");
-    ComparedRun.Judged bad = stored("bad", "run-invalid");
+    ComparedRun.Checked good = stored("good", "run-valid");
+    ComparedRun.Checked bad = stored("bad", "run-invalid");
 
     assertThat(List.of(good, bad))
         .allSatisfy(run ->
@@ -64,9 +64,9 @@ class StoredRunsTest {
     }
   }
 
-  private ComparedRun.Judged stored(String system, String name) throws Exception {
+  private ComparedRun.Checked stored(String system, String name) throws Exception {
     RunReport report = Reanalysis.of(unpacked("1", name));
-    return new ComparedRun.Judged(
+    return new ComparedRun.Checked(
         system,
         1,
         report.directory().path(),

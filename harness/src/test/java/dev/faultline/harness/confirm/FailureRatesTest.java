@@ -130,7 +130,7 @@ class FailureRatesTest {
       }
       int runs = rates.requiredPasses();
       int stillFailed = (int) random.doubles(runs).filter(draw -> draw < rate / 2).count();
-      FailureRates both = rates(rates.before(), tally(runs, stillFailed, 0, 0));
+      FailureRates both = rates(rates.oldBuild(), tally(runs, stillFailed, 0, 0));
       confirmed += both.exitCode() == ExitCode.VALID ? 1 : 0;
     }
     assertThat(confirmed).isLessThan(5);

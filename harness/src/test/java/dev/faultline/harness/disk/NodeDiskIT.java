@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.cluster.FailingDisks;
-import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.DiskFaultSupport;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.system.JavaSystem;
 import dev.faultline.harness.system.NodeAddresses;
@@ -59,7 +59,7 @@ class NodeDiskIT {
 
   @BeforeEach
   void mount() throws IOException {
-    Optional<String> missing = FailingDisks.missing(ClusterKind.PROCESS);
+    Optional<String> missing = DiskFaultSupport.missingPrerequisite(ClusterKind.PROCESS);
     assumeTrue(missing.isEmpty(), () -> "disks that fail take " + missing.orElseThrow());
     ledger = RunLedger.open(directory.resolve("ledgers"), "disk");
     // As where results lie on another disk, to which a link leads.
@@ -72,18 +72,18 @@ class NodeDiskIT {
     if (disk != null) {
       disk.close();
       ledger.close();
-      assertThat(disk.place()).doesNotExist();
+      assertThat(disk.dataDirectory()).doesNotExist();
       assertThat(directory.resolve("a node.attic")).doesNotExist();
     }
   }
 
   private void become(DiskState state, boolean nodeRuns) throws IOException {
-    disk.become(state, () -> nodeRuns);
+    disk.setState(state, () -> nodeRuns);
   }
 
   /** Writes into a file, syncs it if that is wanted, and leaves it open no longer. */
   private void write(String name, String text, long position, boolean synced) throws IOException {
-    try (FileChannel file = FileChannel.open(disk.place().resolve(name), CREATE, WRITE)) {
+    try (FileChannel file = FileChannel.open(disk.dataDirectory().resolve(name), CREATE, WRITE)) {
       file.write(ByteBuffer.wrap(text.getBytes(UTF_8)), position);
       if (synced) {
         file.force(false);
@@ -92,7 +92,7 @@ class NodeDiskIT {
   }
 
   private String read(String name) throws IOException {
-    return Files.readString(disk.place().resolve(name));
+    return Files.readString(disk.dataDirectory().resolve(name));
   }
 
   @Test
@@ -128,7 +128,7 @@ class NodeDiskIT {
         new ProcessBuilder(
                 "bash",
                 script.toString(),
-                disk.place().toString(),
+                disk.dataDirectory().toString(),
                 directory.resolve("a node").toString())
             .redirectErrorStream(true)
             .start();
@@ -139,7 +139,7 @@ class NodeDiskIT {
   /** Databases put there the sockets at which programs on the same machine find them. */
   @Test
   void supportsUnixSockets() throws IOException {
-    Path place = disk.place().resolve("socket");
+    Path place = disk.dataDirectory().resolve("socket");
     UnixDomainSocketAddress address = UnixDomainSocketAddress.of(place);
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(address);
@@ -159,7 +159,7 @@ class NodeDiskIT {
       write(name, "first,", 0, true);
       become(new DiskState(NONE, false, true, false), false);
       assertThatThrownBy(() -> write(name, "second", 6, true)).hasMessageContaining("output");
-      become(DiskState.GOOD, false);
+      become(DiskState.HEALTHY, false);
     }
     write("trusting", "", 0, true);
     write("careful", "second", 6, true);
@@ -178,13 +178,13 @@ class NodeDiskIT {
     write("new", "never synced", 0, false);
     become(new DiskState(NONE, false, false, true), true);
     assertThat(read("log")).isEqualTo("first,second,");
-    disk.nodeIsGone();
+    disk.onNodeKilled();
     assertThat(read("log")).isEqualTo("first,");
     assertThat(read("page")).isEqualTo("a".repeat(10_000));
-    assertThat(disk.place().resolve("new")).doesNotExist();
+    assertThat(disk.dataDirectory().resolve("new")).doesNotExist();
     write("log", "third,", 6, false);
-    become(DiskState.GOOD, false);
-    disk.nodeIsGone();
+    become(DiskState.HEALTHY, false);
+    disk.onNodeKilled();
     assertThat(read("log")).isEqualTo("first,third,");
   }
 
@@ -197,10 +197,10 @@ class NodeDiskIT {
     Set<String> leftOfPage = new TreeSet<>();
     Set<Integer> leftOfLog = new TreeSet<>();
     for (int cut = 0; cut < 100; cut++) {
-      become(DiskState.GOOD, true);
+      become(DiskState.HEALTHY, true);
       write("page", "a".repeat(2 * block), 0, true);
       write("page", "b".repeat(2 * block), 0, false);
-      Files.deleteIfExists(disk.place().resolve("log"));
+      Files.deleteIfExists(disk.dataDirectory().resolve("log"));
       write("log", "first,", 0, true);
       write("log", "c".repeat(2 * block), 6, false);
       become(new DiskState(NONE, false, false, true), false);
@@ -216,24 +216,27 @@ class NodeDiskIT {
 
   private void replace(String name, String text) throws IOException {
     write(name + ".tmp", text, 0, true);
-    Files.move(disk.place().resolve(name + ".tmp"), disk.place().resolve(name), ATOMIC_MOVE);
+    Files.move(
+        disk.dataDirectory().resolve(name + ".tmp"),
+        disk.dataDirectory().resolve(name),
+        ATOMIC_MOVE);
   }
 
   private void losePower() throws IOException {
     become(new DiskState(NONE, false, false, true), false);
-    become(DiskState.GOOD, false);
+    become(DiskState.HEALTHY, false);
   }
 
   @Test
   void aRenameIsLostUnlessItsDirectoryIsSynced() throws IOException {
     write("state", "first", 0, true);
     replace("state", "second");
-    disk.tryOut(true); // The probe's fsync must not commit the rename.
+    disk.probe(true); // The probe's fsync must not commit the rename.
     losePower();
     assertThat(read("state")).isEqualTo("first");
 
     replace("state", "second");
-    try (FileChannel names = FileChannel.open(disk.place())) {
+    try (FileChannel names = FileChannel.open(disk.dataDirectory())) {
       names.force(true);
     }
     losePower();
@@ -242,19 +245,19 @@ class NodeDiskIT {
 
   @Test
   void restoredDirectoriesLinksAndSocketsAreUsable() throws IOException {
-    Path tree = Files.createDirectory(disk.place().resolve("tree"));
+    Path tree = Files.createDirectory(disk.dataDirectory().resolve("tree"));
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(tree.resolve("socket")));
     }
     write("tree/file", "old", 0, true);
     Files.createLink(tree.resolve("twin"), tree.resolve("file"));
     write("tree/twin", "", 0, true);
-    FileTree.delete(Files.move(tree, disk.place().resolve("moved")));
+    FileTree.delete(Files.move(tree, disk.dataDirectory().resolve("moved")));
     write("tree", "a file now", 0, false);
 
     losePower();
 
-    assertThat(disk.place().toFile().list()).containsExactly("tree");
+    assertThat(disk.dataDirectory().toFile().list()).containsExactly("tree");
     assertThat(Files.readAttributes(tree.resolve("socket"), BasicFileAttributes.class).isOther())
         .isTrue();
     assertThat(Files.isSameFile(tree.resolve("file"), tree.resolve("twin"))).isTrue();
@@ -267,10 +270,10 @@ class NodeDiskIT {
     write("log", "first", 0, true);
     disk.erase();
     losePower();
-    assertThat(disk.place()).isEmptyDirectory();
+    assertThat(disk.dataDirectory()).isEmptyDirectory();
 
     write("configuration", "copied", 0, false);
-    disk.nodeBegins();
+    disk.beginIncarnation();
     losePower();
     assertThat(read("configuration")).isEqualTo("copied");
   }
@@ -300,26 +303,26 @@ class NodeDiskIT {
             nowhere,
             Map.of(),
             Optional.empty(),
-            disk.place().toString());
-    FirstStart.writeFiles(system, node, SystemOptions.STANDARD);
+            disk.dataDirectory().toString());
+    NodeProvisioning.writeFiles(system, node, SystemOptions.STANDARD);
     become(new DiskState(NONE, false, false, true), false);
     assertThat(read("conf/id")).isEqualTo("1");
   }
 
   @Test
   void aFullDiskRejectsWritesAndExcusesAnExit() throws IOException {
-    BooleanSupplier isToBlame = disk.nodeBegins();
+    BooleanSupplier isToBlame = disk.beginIncarnation();
     write("log", "first", 0, true);
     become(new DiskState(NONE, true, false, false), true);
-    assertThat(disk.tryOut(true).full()).isTrue();
+    assertThat(disk.probe(true).full()).isTrue();
     assertThat(isToBlame.getAsBoolean()).isFalse();
     assertThatThrownBy(() -> write("log", "second", 5, true)).hasMessageContaining("No space left");
     assertThatThrownBy(() -> write("new", "", 0, false)).hasMessageContaining("No space left");
     assertThat(read("log")).isEqualTo("first");
     assertThat(isToBlame.getAsBoolean()).isTrue();
-    become(DiskState.GOOD, false);
+    become(DiskState.HEALTHY, false);
     write("log", "second", 5, true);
-    assertThat(disk.nodeBegins().getAsBoolean()).isFalse();
+    assertThat(disk.beginIncarnation().getAsBoolean()).isFalse();
     assertThat(isToBlame.getAsBoolean()).isTrue();
   }
 
@@ -327,7 +330,7 @@ class NodeDiskIT {
   void aFailedSyncReturnsEioAndMakesNothingDurable() throws IOException {
     write("log", "", 0, true);
     become(new DiskState(NONE, false, true, false), true);
-    assertThat(disk.tryOut(true).failing()).isTrue();
+    assertThat(disk.probe(true).failing()).isTrue();
     assertThatThrownBy(() -> write("log", "first", 0, true))
         .hasMessageContaining("Input/output error");
     assertThat(read("log")).isEqualTo("first");
@@ -348,7 +351,7 @@ class NodeDiskIT {
                 // Its content is looked at below.
               }
             });
-    assertThat(disk.tryOut(true).syncDelay()).isGreaterThanOrEqualTo(delay);
+    assertThat(disk.probe(true).syncDelay()).isGreaterThanOrEqualTo(delay);
     sync.join();
     assertThat(read("log")).isEqualTo("first");
   }
@@ -356,19 +359,19 @@ class NodeDiskIT {
   @Test
   void theProbeSeesLostWritesOnlyWhileTheNodeIsDown() throws IOException {
     become(new DiskState(NONE, false, false, true), false);
-    assertThat(disk.tryOut(true).forgetful()).isFalse();
-    assertThat(disk.tryOut(false).forgetful()).isTrue();
-    become(DiskState.GOOD, false);
-    assertThat(disk.tryOut(false).forgetful()).isFalse();
+    assertThat(disk.probe(true).forgetful()).isFalse();
+    assertThat(disk.probe(false).forgetful()).isTrue();
+    become(DiskState.HEALTHY, false);
+    assertThat(disk.probe(false).forgetful()).isFalse();
   }
 
   @Test
   void anOrphanedDiskIsUnmountedAndKeepsItsData() throws IOException {
     write("log", "first", 0, true);
     DiskSweeper sweeper = new DiskSweeper();
-    List<String> words = List.of(disk.place().toString().split(" ", -1));
-    assertThat(sweeper.sweep(words)).containsExactly("disk " + disk.place());
-    assertThat(disk.place()).doesNotExist();
+    List<String> words = List.of(disk.dataDirectory().toString().split(" ", -1));
+    assertThat(sweeper.sweep(words)).containsExactly("disk " + disk.dataDirectory());
+    assertThat(disk.dataDirectory()).doesNotExist();
     assertThat(directory.resolve("a node/log")).hasContent("first");
     assertThat(sweeper.sweep(words)).isEmpty();
   }

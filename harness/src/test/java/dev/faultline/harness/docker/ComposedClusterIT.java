@@ -9,10 +9,10 @@ import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
-import dev.faultline.harness.commands.CommandEnd;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
+import dev.faultline.harness.commands.TestCommandResult;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.compose.ComposedSystem;
 import dev.faultline.harness.ledger.RunLedger;
@@ -131,12 +131,12 @@ class ComposedClusterIT {
     assertThat(commands)
         .extracting(TestCommand::toString)
         .containsExactly("made/anytime_wait", "made/first_look");
-    assertThat(join(client.start(commands.getLast(), Map.of("FROM", "here")).end()))
-        .isEqualTo(new CommandEnd(3, "here\ntester\n"));
+    assertThat(join(client.start(commands.getLast(), Map.of("FROM", "here")).onExit()))
+        .isEqualTo(new TestCommandResult(3, "here\ntester\n"));
     assertThat(logs.resolve("client/histories/one")).exists();
     RunningCommand waiting = client.start(commands.getFirst(), Map.of());
     waiting.cancel();
-    assertThat(join(waiting.end()).exitCode()).isEqualTo(137);
+    assertThat(join(waiting.onExit()).exitCode()).isEqualTo(137);
   }
 
   private void command(String name, String script) throws IOException {

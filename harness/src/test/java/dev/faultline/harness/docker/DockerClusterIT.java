@@ -235,11 +235,11 @@ class DockerClusterIT {
   void anUnpluggedNodeIsSilentAndComesBackAtItsAddress() throws Exception {
     RealCluster real = cluster("etcd", LinkBackend.PACKETS);
     NodeStatus leader = real.awaitLeader();
-    join(real.cluster.unplug(leader.node()));
+    join(real.cluster.disconnect(leader.node()));
     assertThat(real.status(leader.node())).isEmpty();
     assertThat(links(leader.node(), false, true)).noneMatch(real::answers);
     real.awaitOtherLeader(leader);
-    join(real.cluster.plugIn(leader.node()));
+    join(real.cluster.reconnect(leader.node()));
     real.awaitLevel();
     assertThat(links(leader.node(), true, true)).allMatch(real::answers);
   }
@@ -250,10 +250,10 @@ class DockerClusterIT {
   void aNodeThatIsStartedWhileUnpluggedComesBackWhenPluggedIn(String system) throws Exception {
     RealCluster real = cluster(system, LinkBackend.PACKETS);
     String victim = real.awaitLeader().node();
-    join(real.cluster.unplug(victim));
+    join(real.cluster.disconnect(victim));
     join(real.cluster.kill(victim));
     join(real.cluster.start(victim));
-    join(real.cluster.plugIn(victim));
+    join(real.cluster.reconnect(victim));
     real.awaitLevel();
     real.write(victim, "k", 5);
     assertThat(join(real.cluster.condition(victim))).isEqualTo(NodeCondition.RUNNING);

@@ -68,8 +68,8 @@ class NodeContainerIT {
               NodeContainerIT::tellsItsLives,
               null,
               log,
-              NodeDisk.ofTheMachine(directory.resolve("data")));
-      node.mayEnd(AllowedExit.ANY);
+              NodeDisk.plainDirectory(directory.resolve("data")));
+      node.setAllowedExit(AllowedExit.ANY);
       node.start();
       awaitEnd(node);
       node.join(List.of("n1", "n2"));
@@ -78,7 +78,7 @@ class NodeContainerIT {
       assertThat(node.condition()).isEqualTo(NodeCondition.DOWN);
       node.join(List.of("n1"));
       awaitEnd(node);
-      node.end();
+      node.shutDown();
     }
     assertThat(log).hasContent("[]\n[] [n1, n2]\n[n1]");
     assertThat(told).isEmpty();

@@ -59,13 +59,13 @@ class DiagnosisTest {
     }
   }
 
-  private Diagnosis diagnose(Control control) throws IOException {
+  private Diagnosis diagnose(ControlRun control) throws IOException {
     History history = HistoryReader.read(Files.write(directory.resolve("history.ndjson"), events));
     CheckResult result = new AutomaticChecker().check(history, Budget.standard());
     return Diagnosis.of(control, result.verdict(), history, List.of(result));
   }
 
-  private void assertFails(Control control, String advice) throws IOException {
+  private void assertFails(ControlRun control, String advice) throws IOException {
     Diagnosis diagnosis = diagnose(control);
     assertThat(diagnosis.passed()).isFalse();
     assertThat(diagnosis.advice()).anyMatch(sentence -> sentence.contains(advice));
@@ -75,14 +75,14 @@ class DiagnosisTest {
   void aReplicatedRegisterPassesWithoutFaults() throws IOException {
     write("n1", 1);
     read("n2", "1");
-    assertThat(diagnose(Control.NO_FAULTS)).isEqualTo(new Diagnosis(true, List.of()));
+    assertThat(diagnose(ControlRun.NO_FAULTS)).isEqualTo(new Diagnosis(true, List.of()));
   }
 
   @Test
   void namesAnOperationThatNeverSucceedsAndItsError() throws IOException {
     write("n1", 1);
     refused("read", "null");
-    assertThat(diagnose(Control.NO_FAULTS).advice())
+    assertThat(diagnose(ControlRun.NO_FAULTS).advice())
         .singleElement()
         .asString()
         .startsWith("No 'read' succeeded (HTTP 501)");
@@ -92,7 +92,7 @@ class DiagnosisTest {
   void recognizesReadsThatMissEveryWrite() throws IOException {
     write("n1", 1);
     read("n1", "null");
-    assertFails(Control.NO_FAULTS, "use the same key");
+    assertFails(ControlRun.NO_FAULTS, "use the same key");
   }
 
   @Test
@@ -101,14 +101,14 @@ class DiagnosisTest {
     write("n2", 2);
     read("n1", "1");
     read("n2", "2");
-    assertFails(Control.NO_FAULTS, "do not form one cluster");
+    assertFails(ControlRun.NO_FAULTS, "do not form one cluster");
   }
 
   @Test
   void recognizesValuesThatNobodyWrote() throws IOException {
     write("n1", 1);
     read("n1", "200");
-    assertFails(Control.NO_FAULTS, "'value' points to");
+    assertFails(ControlRun.NO_FAULTS, "'value' points to");
   }
 
   @Test
@@ -116,7 +116,7 @@ class DiagnosisTest {
     write("n1", 1);
     refused("write", "2");
     read("n1", "2");
-    assertFails(Control.NO_FAULTS, "Remove that response from 'failed'");
+    assertFails(ControlRun.NO_FAULTS, "Remove that response from 'failed'");
   }
 
   @Test
@@ -124,7 +124,7 @@ class DiagnosisTest {
     write("n1", 1);
     wipe();
     read("n1", "null");
-    assertThat(diagnose(Control.DATA_LOSS)).isEqualTo(new Diagnosis(true, List.of()));
+    assertThat(diagnose(ControlRun.DATA_LOSS)).isEqualTo(new Diagnosis(true, List.of()));
   }
 
   @Test
@@ -132,7 +132,7 @@ class DiagnosisTest {
     write("n1", 1);
     wipe();
     read("n1", "1");
-    assertFails(Control.DATA_LOSS, "outside {data}");
+    assertFails(ControlRun.DATA_LOSS, "outside {data}");
   }
 
   @Test
@@ -142,6 +142,6 @@ class DiagnosisTest {
     write("n1", 1);
     wipe();
     read("n1", "1");
-    assertFails(Control.DATA_LOSS, "before the wipe");
+    assertFails(ControlRun.DATA_LOSS, "before the wipe");
   }
 }

@@ -2,7 +2,7 @@ package dev.faultline.harness.explain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.results.WallReading;
+import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.explain.Explanation.LogLine;
 import dev.faultline.results.explain.Explanation.Logs;
 import java.io.IOException;
@@ -30,7 +30,8 @@ class LogAnalysisTest {
 
   /** Analyzes a run whose violation is at 3 s. */
   private LogAnalysis analysis(String log) throws IOException {
-    return new LogAnalysis(logs(log), false, N1, new WallReading(Instant.EPOCH, 0), 3_000_000_000L);
+    return new LogAnalysis(
+        logs(log), false, N1, new WallClockAnchor(Instant.EPOCH, 0), 3_000_000_000L);
   }
 
   @Test

@@ -46,7 +46,7 @@ class CallFaultsTest {
                     ClusterSettings.CLUSTER,
                     "simulated")));
     return LongStream.range(0, 60)
-        .mapToObj(seed -> generator.draw(new Seed(seed)).getOrDefault(FaultSettings.FAULTS, ""))
+        .mapToObj(seed -> generator.generate(new Seed(seed)).getOrDefault(FaultSettings.FAULTS, ""))
         .flatMap(drawn -> Stream.of(drawn.split(",")))
         .toList();
   }

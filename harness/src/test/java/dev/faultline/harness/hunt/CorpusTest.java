@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.common.base.Splitter;
 import dev.faultline.checkers.Verdict;
-import dev.faultline.checkers.assertions.AssertionsChecker.Nearest;
-import dev.faultline.checkers.assertions.Nearness;
+import dev.faultline.checkers.assertions.AssertionsChecker.BestGuidance;
+import dev.faultline.checkers.assertions.GuidanceValue;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.loop.VirtualScheduler;
@@ -38,7 +38,7 @@ class CorpusTest {
   }
 
   private static HuntedRun run(
-      long number, Map<String, Long> combinations, Map<String, Nearest> nearest) {
+      long number, Map<String, Long> combinations, Map<String, BestGuidance> nearest) {
     return new HuntedRun(
         number,
         new LinkedHashMap<>(Map.of(Scenario.SEED, Long.toString(number))),
@@ -58,7 +58,7 @@ class CorpusTest {
   /** Returns what the runs with these numbers follow; some are fresh all the same. */
   private List<SequencedMap<ScenarioKey<?>, String>> followed(long from, long to) {
     return LongStream.rangeClosed(from, to)
-        .mapToObj(number -> leads.follow(number, new Seed(number), Corpus.BEHIND))
+        .mapToObj(number -> leads.chooseBranch(number, new Seed(number), Corpus.MAX_LAG_RUNS))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -81,11 +81,11 @@ class CorpusTest {
   void aRunThatCameNearerThanAllBeforeIsFollowed() {
     for (int number = 1; number <= 4; number++) {
       long length = List.of(3L, 7L, 5L, 7L).get(number - 1);
-      Nearness near = new Nearness(length, 10, true);
-      leads.add(run(number, Map.of(), Map.of("queue", new Nearest(near, number * MILLI))));
+      GuidanceValue near = new GuidanceValue(length, 10, true);
+      leads.add(run(number, Map.of(), Map.of("queue", new BestGuidance(near, number * MILLI))));
     }
-    assertThat(leads.open())
-        .extracting(Corpus.Lead::number, Corpus.Lead::atMillis)
+    assertThat(leads.activeEntries())
+        .extracting(Corpus.CorpusEntry::number, Corpus.CorpusEntry::atMillis)
         .containsExactly(tuple(1L, 2L), tuple(2L, 3L));
   }
 
@@ -107,20 +107,20 @@ class CorpusTest {
       Seed seed = hunt.fork("run " + number);
       SequencedMap<ScenarioKey<?>, String> options =
           leads
-              .follow(number, seed, 1)
+              .chooseBranch(number, seed, 1)
               .orElseGet(() -> new LinkedHashMap<>(Map.of(Scenario.SEED, seed.toString())));
-      Nearest nearest = walk(options);
+      BestGuidance nearest = walk(options);
       if (nearest.nearness().left() >= 100) {
         return number;
       }
       HuntedRun made = run(number, Map.of(), isTold ? Map.of("backlog", nearest) : Map.of());
-      made.drawn().putAll(options);
+      made.generatedOptions().putAll(options);
       leads.add(made);
     }
   }
 
   /** Returns how long the backlog got in a run of half a second, with a step each millisecond. */
-  private static Nearest walk(Map<ScenarioKey<?>, String> options) {
+  private static BestGuidance walk(Map<ScenarioKey<?>, String> options) {
     List<Branch> branches =
         Splitter.on(',')
             .omitEmptyStrings()
@@ -129,16 +129,16 @@ class CorpusTest {
             .toList();
     VirtualScheduler scheduler = new VirtualScheduler();
     RandomGenerator chance =
-        Branch.along(
+        Branch.reseedingRandom(
             scheduler, Seed.parse(String.valueOf(options.get(Scenario.SEED))).random(), branches);
     int backlog = 0;
-    Nearest nearest = new Nearest(new Nearness(0, 100, true), 0);
+    BestGuidance nearest = new BestGuidance(new GuidanceValue(0, 100, true), 0);
     for (int step = 0; step < 500; step++) {
       backlog = chance.nextInt(10) == 0 ? 0 : backlog + 1;
       if (backlog > nearest.nearness().left()) {
-        nearest = new Nearest(new Nearness(backlog, 100, true), scheduler.nowNanos());
+        nearest = new BestGuidance(new GuidanceValue(backlog, 100, true), scheduler.nowNanos());
       }
-      scheduler.pass(MILLI);
+      scheduler.advance(MILLI);
     }
     return nearest;
   }
@@ -148,9 +148,9 @@ class CorpusTest {
     leads.add(run(1, Map.of("a, then b", 5L)));
     assertThat(followed(322, 400)).isEmpty();
     leads.add(run(320, Map.of()));
-    assertThat(leads.open()).hasSize(1);
+    assertThat(leads.activeEntries()).hasSize(1);
     leads.add(run(321, Map.of()));
-    assertThat(leads.open()).isEmpty();
+    assertThat(leads.activeEntries()).isEmpty();
   }
 
   @Test
@@ -161,10 +161,12 @@ class CorpusTest {
 
   @Test
   void aBlockBeginsWithoutTheLeadsOfOthers() {
-    leads.add(run(Corpus.BLOCK, Map.of("a, then b", 5L)));
-    assertThat(followed(Corpus.BLOCK + 65, Corpus.BLOCK + 100)).isEmpty();
-    leads.add(run(Corpus.BLOCK + 1, Map.of("a, then b", 5L)));
-    assertThat(leads.open()).extracting(Corpus.Lead::number).containsExactly(Corpus.BLOCK + 1L);
+    leads.add(run(Corpus.BLOCK_SIZE, Map.of("a, then b", 5L)));
+    assertThat(followed(Corpus.BLOCK_SIZE + 65, Corpus.BLOCK_SIZE + 100)).isEmpty();
+    leads.add(run(Corpus.BLOCK_SIZE + 1, Map.of("a, then b", 5L)));
+    assertThat(leads.activeEntries())
+        .extracting(Corpus.CorpusEntry::number)
+        .containsExactly(Corpus.BLOCK_SIZE + 1L);
   }
 
   @Test
@@ -173,19 +175,19 @@ class CorpusTest {
     for (int number = 1; number <= 3; number++) {
       Shard part = new Shard(number, 3);
       LongStream.iterate(
-              Corpus.next(0, part), n -> n <= 9 * Corpus.BLOCK, n -> Corpus.next(n, part))
+              Corpus.next(0, part), n -> n <= 9 * Corpus.BLOCK_SIZE, n -> Corpus.next(n, part))
           .forEach(all::add);
-      assertThat(all).hasSize(number * 3 * Corpus.BLOCK);
+      assertThat(all).hasSize(number * 3 * Corpus.BLOCK_SIZE);
     }
     assertThat(all)
         .containsExactlyInAnyOrderElementsOf(
-            LongStream.rangeClosed(1, 9 * Corpus.BLOCK).boxed().toList());
+            LongStream.rangeClosed(1, 9 * Corpus.BLOCK_SIZE).boxed().toList());
   }
 
   @Test
   void aRunThatFollowedAnotherMayBeFollowedItself() {
     HuntedRun deeper = run(1, Map.of("a, then b", 5 * MILLI));
-    deeper.drawn().put(SimulatorFaultOptions.BRANCH, "2ms@0x1");
+    deeper.generatedOptions().put(SimulatorFaultOptions.BRANCH, "2ms@0x1");
     leads.add(deeper);
     assertThat(followed(65, 70))
         .isNotEmpty()

@@ -3,7 +3,7 @@ package dev.faultline.harness.hunt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.faultline.checkers.assertions.Nearness;
+import dev.faultline.checkers.assertions.GuidanceValue;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -50,14 +50,16 @@ class HuntFileTest {
         new HuntRecord(
             new HuntRecord.Totals(90_000, 40, 41, 90_000, 3_600_000, 2, 1),
             Map.of("a leader stepped down", 3L),
-            Map.of("queue", new Nearness(98, 100, true)),
+            Map.of("queue", new GuidanceValue(98, 100, true)),
             List.of(finding),
-            HuntFigures.of(Map.of("write-syncs", Map.of(70, 12L, 90, 30L))),
+            HuntMetrics.of(Map.of("write-syncs", Map.of(70, 12L, 90, 30L))),
             null),
         new Corpus(
             List.of("a vote came late, then a leader stepped down"),
-            Map.of("queue", new Nearness(98, 100, true)),
-            List.of(new Corpus.Lead(12, new LinkedHashMap<>(Map.of(Scenario.SEED, "6")), 1234))));
+            Map.of("queue", new GuidanceValue(98, 100, true)),
+            List.of(
+                new Corpus.CorpusEntry(
+                    12, new LinkedHashMap<>(Map.of(Scenario.SEED, "6")), 1234))));
   }
 
   @Test
@@ -68,7 +70,7 @@ class HuntFileTest {
     HuntFile read = HuntFile.read(directory.resolve("new"));
     assertThat(read)
         .usingRecursiveComparison()
-        .ignoringFields("options", "record", "leads")
+        .ignoringFields("options", "record", "corpus")
         .isEqualTo(written);
     assertThat(read.options()).isEqualTo(written.options());
     assertThat(read.record().totals()).isEqualTo(written.record().totals());
@@ -77,9 +79,10 @@ class HuntFileTest {
         .isEqualTo(List.copyOf(written.record().findings()));
     assertThat(read.record().figures().stored()).isEqualTo(written.record().figures().stored());
     assertThat(read.record().nearest()).isEqualTo(written.record().nearest());
-    assertThat(read.leads().nearest()).isEqualTo(written.leads().nearest());
-    assertThat(read.leads().reached()).isEqualTo(written.leads().reached());
-    assertThat(List.copyOf(read.leads().open())).isEqualTo(List.copyOf(written.leads().open()));
+    assertThat(read.corpus().nearest()).isEqualTo(written.corpus().nearest());
+    assertThat(read.corpus().reached()).isEqualTo(written.corpus().reached());
+    assertThat(List.copyOf(read.corpus().activeEntries()))
+        .isEqualTo(List.copyOf(written.corpus().activeEntries()));
   }
 
   private static HuntFile part(Shard part, long last, long seconds, long events, String reached) {
@@ -95,9 +98,9 @@ class HuntFileTest {
         new HuntRecord(
             new HuntRecord.Totals(seconds * 1_000, last, 10, 100, 3_600_000, 1, 0),
             Map.of("a leader stepped down", 3L, reached, 1L),
-            Map.of("queue", new Nearness(last, 100, true)),
+            Map.of("queue", new GuidanceValue(last, 100, true)),
             List.of(finding),
-            HuntFigures.of(Map.of("write-syncs", Map.of(70, last, 80, 1L))),
+            HuntMetrics.of(Map.of("write-syncs", Map.of(70, last, 80, 1L))),
             null),
         new Corpus(List.of(reached), null, List.of()));
   }
@@ -111,7 +114,7 @@ class HuntFileTest {
                 part(new Shard(1, 2), 1034, 60, 800, "a vote came late"),
                 Path.of("a"),
                 part(new Shard(2, 2), 522, 90, 700, "a read was late")));
-    assertThat(whole.part()).isEqualTo(Shard.WHOLE);
+    assertThat(whole.shard()).isEqualTo(Shard.UNSHARDED);
     assertThat(whole.record().totals())
         .isEqualTo(new HuntRecord.Totals(90_000, 1034, 20, 200, 7_200_000, 2, 0));
     assertThat(whole.record().moments())
@@ -120,8 +123,8 @@ class HuntFileTest {
     assertThat(whole.record().figures().stored())
         .isEqualTo(Map.of("write-syncs", Map.of(70, 1556L, 80, 2L)));
     assertThat(whole.record().nearest())
-        .containsExactly(Map.entry("queue", new Nearness(1034, 100, true)));
-    assertThat(whole.leads().reached()).containsExactly("a vote came late"); // It goes on there.
+        .containsExactly(Map.entry("queue", new GuidanceValue(1034, 100, true)));
+    assertThat(whole.corpus().reached()).containsExactly("a vote came late"); // It goes on there.
     assertThat(whole.record().findings())
         .containsExactly(
             new HuntFinding(
@@ -145,13 +148,13 @@ class HuntFileTest {
       long events = 100 + Math.abs(number - 7);
       runs.add(new HuntFinding("logs: #", true, "", number, new LinkedHashMap<>(), events, 1));
     }
-    HuntFinding all = runs.stream().reduce(HuntFinding::and).orElseThrow();
+    HuntFinding all = runs.stream().reduce(HuntFinding::merge).orElseThrow();
 
     assertThat(all.number()).isEqualTo(7);
     assertThat(all.others())
         .extracting(OtherRun::number)
         .isEqualTo(LongStream.rangeClosed(1, 51).filter(number -> number != 7).boxed().toList());
-    assertThat(runs.reversed().stream().reduce(HuntFinding::and)).contains(all);
+    assertThat(runs.reversed().stream().reduce(HuntFinding::merge)).contains(all);
   }
 
   @Test
@@ -168,9 +171,9 @@ class HuntFileTest {
             other.scenario(),
             other.options(),
             other.excluded(),
-            other.part(),
+            other.shard(),
             other.record(),
-            other.leads());
+            other.corpus());
     assertThatThrownBy(() -> merge(first, seeded))
         .hasMessageStartingWith("a and b are not shards of the same job: ");
   }
@@ -194,8 +197,8 @@ class HuntFileTest {
             .replaceFirst("(?s),\\s*\"reached\" :.*", "}"));
     HuntFile read = HuntFile.read(directory);
     assertThat(read.record().totals().last()).isEqualTo(40);
-    assertThat(read.leads().open()).isEmpty();
-    assertThat(read.part()).isEqualTo(Shard.WHOLE);
+    assertThat(read.corpus().activeEntries()).isEmpty();
+    assertThat(read.shard()).isEqualTo(Shard.UNSHARDED);
   }
 
   /** The next hunt with the same options is compared with this one, whatever its seed. */
@@ -224,10 +227,10 @@ class HuntFileTest {
             hunt().scenario(),
             options,
             hunt().excluded(),
-            Shard.WHOLE,
+            Shard.UNSHARDED,
             new HuntRecord(),
             new Corpus());
-    next.follow(directory);
+    next.loadBaseline(directory);
     return next;
   }
 

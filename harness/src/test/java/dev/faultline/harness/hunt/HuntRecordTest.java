@@ -30,8 +30,8 @@ class HuntRecordTest {
     directory.makeLatest();
     EnvironmentException failure = new EnvironmentException("no leader", "Wait longer.");
     record.add(
-        HuntedRun.neverReady(number, new LinkedHashMap<>(), failure, true)
-            .keptIn(Optional.of(path), Optional.empty()));
+        HuntedRun.failedToStart(number, new LinkedHashMap<>(), failure, true)
+            .storedIn(Optional.of(path), Optional.empty()));
     return path;
   }
 

@@ -83,7 +83,8 @@ class HuntTest {
     ScenarioKey<?> keys = Scenario.key("keys").orElseThrow();
     List<HuntedRun> runs = hunt(Map.of(keys, "40", LoadSettings.DURATION, "1s"), 6, false, 1);
     assertThat(runs)
-        .allSatisfy(run -> assertThat(run.drawn()).containsEntry(LoadSettings.CONCURRENCY, "40"));
+        .allSatisfy(run ->
+            assertThat(run.generatedOptions()).containsEntry(LoadSettings.CONCURRENCY, "40"));
   }
 
   @Tag("nightly")
@@ -100,7 +101,7 @@ class HuntTest {
     HuntedRun run =
         hunt(Map.of(ClusterSettings.CLUSTER, "process", LoadSettings.DURATION, "1s"), 1, false, 1)
             .getFirst();
-    assertThat(run.drawn()).containsEntry(ClusterSettings.CLUSTER, "simulated");
+    assertThat(run.generatedOptions()).containsEntry(ClusterSettings.CLUSTER, "simulated");
   }
 
   @Tag("nightly")
@@ -115,18 +116,18 @@ class HuntTest {
     List<HuntedRun> all = hunt(SHORT, 5, false, 3);
     assertThat(all).extracting(HuntedRun::number).containsExactly(1L, 2L, 3L, 4L, 5L);
     List<HuntedRun> rest = new ArrayList<>();
-    create(SHORT, 5, false, rest::add).run(2, Shard.WHOLE, 3, new Corpus());
+    create(SHORT, 5, false, rest::add).run(2, Shard.UNSHARDED, 3, new Corpus());
     assertThat(histories(rest)).isEqualTo(histories(all.subList(3, 5)));
   }
 
   @Tag("nightly")
   @Test
   void partsMakeTheRunsThatTheWholeMakes() throws Exception {
-    int end = Corpus.BLOCK;
+    int end = Corpus.BLOCK_SIZE;
     Corpus reached =
         new Corpus(List.of("something that no run of the next block has reached"), null, List.of());
     List<HuntedRun> whole = new ArrayList<>();
-    create(SHORT, end + 3, false, whole::add).run(2, Shard.WHOLE, end, reached);
+    create(SHORT, end + 3, false, whole::add).run(2, Shard.UNSHARDED, end, reached);
     List<HuntedRun> second = new ArrayList<>();
     create(SHORT, end + 3, false, second::add).run(2, new Shard(2, 40), 0, new Corpus());
     assertThat(second).extracting(HuntedRun::number).containsExactly(end + 1L, end + 2L, end + 3L);
@@ -142,7 +143,8 @@ class HuntTest {
     Map<ScenarioKey<?>, String> tiny =
         Map.of(LoadSettings.DURATION, "1s", LoadSettings.RATE, "20", ClusterSettings.NODES, "3");
     List<HuntedRun> runs = hunt(tiny, 80, false, 2);
-    assertThat(runs).anyMatch(run -> run.drawn().containsKey(SimulatorFaultOptions.BRANCH));
+    assertThat(runs)
+        .anyMatch(run -> run.generatedOptions().containsKey(SimulatorFaultOptions.BRANCH));
     assertThat(histories(runs)).isEqualTo(histories(hunt(tiny, 80, false, 1)));
   }
 
@@ -151,7 +153,7 @@ class HuntTest {
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(SHORT);
     options.put(ClusterSettings.ELECTION, "500ms"); // The cluster is up in less than two seconds.
     HuntedRun plain = hunt(options, 1, false, 1).getFirst();
-    options.putAll(plain.drawn());
+    options.putAll(plain.generatedOptions());
     options.put(SimulatorFaultOptions.BRANCH, "5s@0x1");
     List<HuntedRun> branched = new ArrayList<>();
     create(Map.of(), 1, false, branched::add).repeat(options);
@@ -169,7 +171,7 @@ class HuntTest {
   void aRunOfAnEarlierHuntIsRepeated() throws Exception {
     HuntedRun made = hunt(SHORT, 1, false, 1).getFirst();
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(SHORT);
-    options.putAll(made.drawn());
+    options.putAll(made.generatedOptions());
     List<HuntedRun> repeated = new ArrayList<>();
     create(Map.of(), 1, false, repeated::add).repeat(options);
     assertThat(repeated).extracting(HuntedRun::number).containsExactly(0L);

@@ -56,10 +56,10 @@ class ScenarioGeneratorTest {
     GivenOptions given = GivenOptions.ofOptions(options);
     ScenarioGenerator generator = ScenarioGenerator.of(given);
     for (int i = 0; i < DRAWS; i++) {
-      Map<ScenarioKey<?>, String> drawn = generator.draw(new Seed(i));
+      Map<ScenarioKey<?>, String> drawn = generator.generate(new Seed(i));
       assertThat(drawn).doesNotContainKeys(options.keySet().toArray(ScenarioKey<?>[]::new));
       Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawn)));
-      assertThat(scenario.unused(drawn.keySet())).isEmpty();
+      assertThat(scenario.unusedWarnings(drawn.keySet())).isEmpty();
       RunSetup.of(scenario).close(); // Else refused.
     }
   }
@@ -69,7 +69,7 @@ class ScenarioGeneratorTest {
     ScenarioGenerator generator = ScenarioGenerator.of(GivenOptions.NONE);
     Set<String> values = new HashSet<>();
     for (int i = 0; i < DRAWS; i++) {
-      generator.draw(new Seed(i)).forEach((key, value) -> values.add(key + " " + value));
+      generator.generate(new Seed(i)).forEach((key, value) -> values.add(key + " " + value));
     }
     assertThat(values)
         .contains("keys 1", "keys 12", "readers 0", "readers 90", "heartbeat 20ms")
@@ -98,7 +98,7 @@ class ScenarioGeneratorTest {
         .as("what is replicated may have more nodes")
         .anyMatch(scenario -> scenario.cluster().nodes() == 5);
     assertThat(killed)
-        .extracting(scenario -> scenario.world().added())
+        .extracting(scenario -> scenario.simulatorFaults().enabled())
         .as("worlds of Java servers have what no seed brings, or not")
         .contains(
             List.of(),
@@ -122,7 +122,7 @@ class ScenarioGeneratorTest {
 
   private static boolean corrupts(Scenario scenario) {
     return scenario.faults().kinds().stream()
-        .anyMatch(spec -> spec.kind().word().equals("corrupt"));
+        .anyMatch(spec -> spec.kind().label().equals("corrupt"));
   }
 
   private static List<Scenario> drawnFor(Path directory, String run) throws Exception {
@@ -136,7 +136,7 @@ class ScenarioGeneratorTest {
     for (int i = 0; i < DRAWS; i++) {
       scenarios.add(
           Scenario.resolve(
-              given.overlaidWith(GivenOptions.ofOptions(generator.draw(new Seed(i))))));
+              given.overlaidWith(GivenOptions.ofOptions(generator.generate(new Seed(i))))));
     }
     return scenarios;
   }
@@ -167,7 +167,7 @@ class ScenarioGeneratorTest {
     ScenarioGenerator generator = ScenarioGenerator.of(GivenOptions.ofOptions(fixed));
     int runs = 0;
     for (int i = 0; i < DRAWS; i++) {
-      if (generator.draw(new Seed(i)).getOrDefault(key, "").contains(word)) {
+      if (generator.generate(new Seed(i)).getOrDefault(key, "").contains(word)) {
         runs++;
       }
     }
@@ -184,7 +184,7 @@ class ScenarioGeneratorTest {
     ScenarioGenerator generator = ScenarioGenerator.of(given);
     Map<String, Integer> runs = new HashMap<>();
     for (int i = 0; i < 2 * DRAWS; i++) {
-      Map<ScenarioKey<?>, String> drawn = generator.draw(new Seed(i));
+      Map<ScenarioKey<?>, String> drawn = generator.generate(new Seed(i));
       if (i < DRAWS / 2) {
         RunSetup.of(Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawn)))).close();
       }
@@ -220,7 +220,7 @@ class ScenarioGeneratorTest {
     ScenarioGenerator generator = ScenarioGenerator.of(GivenOptions.NONE);
     StringBuilder runs = new StringBuilder();
     for (int i = 0; i < 1_000; i++) {
-      runs.append(generator.draw(new Seed(i)));
+      runs.append(generator.generate(new Seed(i)));
     }
     assertThat(runs.toString().hashCode()).isEqualTo(1068729800);
   }
@@ -230,7 +230,7 @@ class ScenarioGeneratorTest {
   void lockHoldersNeverStall() throws Exception {
     ScenarioGenerator generator =
         ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(option("workload"), "lock")));
-    assertThat(generator.draw(new Seed(1))).containsEntry(option("sleepers"), "0");
+    assertThat(generator.generate(new Seed(1))).containsEntry(option("sleepers"), "0");
   }
 
   @Test
@@ -238,7 +238,7 @@ class ScenarioGeneratorTest {
     ScenarioGenerator generator =
         ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(option("readers"), "10")));
     for (int i = 0; i < DRAWS; i++) {
-      assertThat(generator.draw(new Seed(i)).getOrDefault(option("workload"), "register"))
+      assertThat(generator.generate(new Seed(i)).getOrDefault(option("workload"), "register"))
           .isEqualTo("register");
     }
   }
@@ -249,10 +249,11 @@ class ScenarioGeneratorTest {
 
   @Test
   void givingOneOptionDoesNotChangeTheOthers() throws Exception {
-    Map<ScenarioKey<?>, String> free = ScenarioGenerator.of(GivenOptions.NONE).draw(new Seed(1));
+    Map<ScenarioKey<?>, String> free =
+        ScenarioGenerator.of(GivenOptions.NONE).generate(new Seed(1));
     Map<ScenarioKey<?>, String> bound =
         ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(LoadSettings.RATE, "7")))
-            .draw(new Seed(1));
+            .generate(new Seed(1));
     free.remove(LoadSettings.RATE);
     assertThat(bound).isEqualTo(free).containsKey(ClusterSettings.NODES);
   }

@@ -88,7 +88,7 @@ class SiteSearchTest {
   private static List<SequencedMap<ScenarioKey<?>, String>> aimed(
       SiteSearch search, SiteCoverage at) {
     return LongStream.range(100, 600)
-        .mapToObj(number -> search.aim(number, new Seed(number), at))
+        .mapToObj(number -> search.targetedOptions(number, new Seed(number), at))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -126,7 +126,7 @@ class SiteSearchTest {
   void aFailpointThatWasNotAimedAtASiteIsAHitButNoAttempt() {
     coverage.add(run(1, Verdict.valid(), Map.of(DEFRAG, 2L), DEFRAG));
     HuntedRun aimed = run(2, Verdict.valid(), Map.of(LOG, 2L), LOG);
-    aimed.drawn().put(FaultSettings.FAILPOINT, "crash after " + LOG + " call 2");
+    aimed.generatedOptions().put(FaultSettings.FAILPOINT, "crash after " + LOG + " call 2");
     coverage.add(aimed);
 
     assertThat(coverage.notHit()).isEmpty();
@@ -158,7 +158,7 @@ class SiteSearchTest {
     }
 
     assertThat(coverage.notHit()).hasSize(sites);
-    assertThat(coverage.seen()).isEqualTo(sites);
+    assertThat(coverage.reachedCount()).isEqualTo(sites);
   }
 
   @Test
@@ -175,7 +175,7 @@ class SiteSearchTest {
                 "unlink:broken.wal:run/save@aaaaaa", 1L,
                 "fsync:snapshot.dat:run/save@aaaaaa", 1L)));
 
-    assertThat(coverage.seen()).isEqualTo(5);
+    assertThat(coverage.reachedCount()).isEqualTo(5);
   }
 
   @Test
@@ -216,14 +216,14 @@ class SiteSearchTest {
             Optional.empty(),
             new LinkedHashMap<>(),
             List.of(),
-            Shard.WHOLE,
+            Shard.UNSHARDED,
             record,
             new Corpus())
         .write(directory);
 
     SiteCoverage read = HuntFile.read(directory).record().callSites();
 
-    assertThat(read.seen()).isEqualTo(2);
+    assertThat(read.reachedCount()).isEqualTo(2);
     assertThat(read.notHit()).containsExactly(LOG);
     assertThat(aimed(SEARCH, read)).isEqualTo(aimed(SEARCH, coverage));
   }

@@ -42,7 +42,7 @@ class SystemVariantsTest {
   private static List<Map<ScenarioKey<?>, String>> runs(GivenOptions given) {
     ScenarioGenerator generator = ScenarioGenerator.of(given);
     return IntStream.range(0, 60)
-        .<Map<ScenarioKey<?>, String>>mapToObj(seed -> generator.draw(new Seed(seed)))
+        .<Map<ScenarioKey<?>, String>>mapToObj(seed -> generator.generate(new Seed(seed)))
         .toList();
   }
 
@@ -114,9 +114,10 @@ class SystemVariantsTest {
     assertThat(runs)
         .allSatisfy(run -> {
           Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(run)));
-          assertThat(scenario.world().added()).doesNotContain(SimulatorFault.CRASH_AFTER_WRITE);
+          assertThat(scenario.simulatorFaults().enabled())
+              .doesNotContain(SimulatorFault.CRASH_AFTER_WRITE);
           if (run.containsKey(FaultSettings.FAULTS)) {
-            assertThat(scenario.world().spared())
+            assertThat(scenario.simulatorFaults().disabled())
                 .contains(SimulatorFault.POWER_LOSS, SimulatorFault.DELAY, SimulatorFault.STALL);
           }
         });

@@ -26,7 +26,7 @@ class TriageTest {
             .toList();
     return new Triage(identities, List.of(), List.of())
         .preferringNew(reported)
-        .open()
+        .firstUnaccepted()
         .orElseThrow()
         .kind()
         .toString();

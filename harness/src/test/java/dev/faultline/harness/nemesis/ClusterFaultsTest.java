@@ -126,9 +126,10 @@ class ClusterFaultsTest {
             new Class<?>[] {ManagedCluster.class},
             (unused, method, arguments) ->
                 switch (method.getName()) {
-                  case "faulted" -> CompletableFuture.completedFuture(faulted("" + arguments[0]));
-                  case "mayEnd" -> CompletableFuture.completedFuture(null);
-                  case "carryOut" -> carriedOut((Callable<?>) arguments[0]);
+                  case "faultTarget" ->
+                      CompletableFuture.completedFuture(faulted("" + arguments[0]));
+                  case "setExitAllowed" -> CompletableFuture.completedFuture(null);
+                  case "runBlocking" -> carriedOut((Callable<?>) arguments[0]);
                   case "maintain" ->
                       carriedOut(() -> {
                         ((Maintenance) arguments[0]).begin((FaultedNode) arguments[1]);
@@ -181,7 +182,7 @@ class ClusterFaultsTest {
           }
 
           @Override
-          public void trouble(String what) {
+          public void reportProblem(String what) {
             troubles.add(what);
           }
         });
@@ -240,7 +241,7 @@ class ClusterFaultsTest {
                 step(node, 1, 5, new Fault(new CustomFault("vacuum"), Target.ONE, List.of(node))))
             .toArray(FaultStep[]::new);
     assertThat(run(vacuum, steps))
-        .extracting(record -> record.effect().word() + ": " + record.detail())
+        .extracting(record -> record.effect().label() + ": " + record.detail())
         .containsExactly(
             "effective: it finished",
             "skipped: not the leader",

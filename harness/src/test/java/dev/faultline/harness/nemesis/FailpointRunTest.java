@@ -20,7 +20,7 @@ class FailpointRunTest extends PlansOnACluster {
   private static final SitePattern SITE = SitePattern.parse("fsync:db:main/save@123456");
 
   private FaultStep step(String text) {
-    return FailpointText.parse(text).step("p1", Roles.single(cluster.nodes()));
+    return FailpointText.parse(text).toStep("p1", Roles.single(cluster.nodes()));
   }
 
   private void makeTheCallAfterThreeSeconds() {

@@ -92,7 +92,7 @@ final class FakeCluster implements Cluster {
   }
 
   @Override
-  public Optional<CallInjector> calls() {
+  public Optional<CallInjector> callInjector() {
     return Optional.of(calls);
   }
 
@@ -203,7 +203,7 @@ final class FakeCluster implements Cluster {
   /** Its clocks have gone as they go from the beginning, which is no matter for a difference. */
   @Override
   public CompletionStage<ClockReading> readClock(String node) {
-    ClockState state = clocks.getOrDefault(node, ClockState.RIGHT);
+    ClockState state = clocks.getOrDefault(node, ClockState.NORMAL);
     long nowNanos = loop.nowNanos();
     return CompletableFuture.completedFuture(
         new ClockReading(nowNanos, 0, (long) (nowNanos * state.rate()), state.ahead()));
@@ -219,8 +219,8 @@ final class FakeCluster implements Cluster {
   }
 
   @Override
-  public CompletionStage<DiskState> tryDisk(String node) {
-    return CompletableFuture.completedFuture(disks.getOrDefault(node, DiskState.GOOD));
+  public CompletionStage<DiskState> probeDisk(String node) {
+    return CompletableFuture.completedFuture(disks.getOrDefault(node, DiskState.HEALTHY));
   }
 
   @Override
@@ -270,12 +270,12 @@ final class FakeCluster implements Cluster {
   }
 
   @Override
-  public CompletionStage<Void> unplug(String node) {
+  public CompletionStage<Void> disconnect(String node) {
     return replug("unplug", node, () -> unplugged.add(node));
   }
 
   @Override
-  public CompletionStage<Void> plugIn(String node) {
+  public CompletionStage<Void> reconnect(String node) {
     return replug("plug in", node, () -> unplugged.remove(node));
   }
 

@@ -34,7 +34,7 @@ class FaultSweeperTest {
   }
 
   private static String note(String fault, Path touched) {
-    return FaultSweeper.note(fault, "n2", List.of("touch", touched.toString()));
+    return FaultSweeper.ledgerEntry(fault, "n2", List.of("touch", touched.toString()));
   }
 
   /** Sweeps a ledger that has these lines and whose owner has exited. */

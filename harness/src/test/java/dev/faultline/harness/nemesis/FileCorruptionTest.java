@@ -156,7 +156,7 @@ class FileCorruptionTest {
     for (long seed = 0; seed < 10; seed++) {
       List<Damage> damage = new ArrayList<>();
       for (List<String> order : List.of(names, names.reversed())) {
-        FileTree.empty(data);
+        FileTree.deleteContents(data);
         for (String name : order) {
           write(name, log(USED));
         }

@@ -238,7 +238,7 @@ class PlanRunnerTest extends PlansOnACluster {
   void afterAnyDrawnPlanEverythingIsBackAndEveryStartHasItsStop(long seed) {
     cluster.lead("n1", 1);
     FaultPlan plan =
-        PlanGenerator.draw(
+        PlanGenerator.generate(
                 new SplittableRandom(seed),
                 new PlanGenerator.Settings(
                     cluster.nodes(),

@@ -40,7 +40,7 @@ final class PlanTrace implements FaultLog {
   private void run(long seed) {
     cluster.lead("n3", 1);
     FaultPlan plan =
-        PlanGenerator.draw(
+        PlanGenerator.generate(
                 new SplittableRandom(seed),
                 new PlanGenerator.Settings(
                     cluster.nodes(),
@@ -84,7 +84,7 @@ final class PlanTrace implements FaultLog {
   }
 
   @Override
-  public void trouble(String what) {
+  public void reportProblem(String what) {
     tell("trouble " + what);
   }
 

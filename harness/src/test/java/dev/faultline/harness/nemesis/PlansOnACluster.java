@@ -47,12 +47,12 @@ abstract class PlansOnACluster {
     @Override
     public void started(FaultRecord fault) {
       actsBefore.put(fault.id(), List.copyOf(cluster.acts));
-      tell("start " + fault.id() + " " + fault.targets() + " " + fault.effect().word());
+      tell("start " + fault.id() + " " + fault.targets() + " " + fault.effect().label());
     }
 
     @Override
     public void stopped(FaultRecord fault) {
-      tell("stop " + fault.id() + " " + fault.targets() + " " + fault.effect().word());
+      tell("stop " + fault.id() + " " + fault.targets() + " " + fault.effect().label());
     }
 
     @Override
@@ -61,7 +61,7 @@ abstract class PlansOnACluster {
     }
 
     @Override
-    public void trouble(String what) {
+    public void reportProblem(String what) {
       tell("trouble " + what);
     }
 

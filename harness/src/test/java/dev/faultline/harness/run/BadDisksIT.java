@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.cluster.FailingDisks;
+import dev.faultline.harness.cluster.DiskFaultSupport;
 import dev.faultline.harness.docker.NeedsDocker;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -50,7 +50,7 @@ class BadDisksIT {
   }
 
   private void survive(String system, ClusterKind kind) throws Exception {
-    Optional<String> missing = FailingDisks.missing(kind);
+    Optional<String> missing = DiskFaultSupport.missingPrerequisite(kind);
     assumeTrue(missing.isEmpty(), () -> "disks that fail take " + missing.orElseThrow());
     Scenario scenario =
         Scenario.resolve(
@@ -59,19 +59,19 @@ class BadDisksIT {
                     ClusterSettings.SYSTEM,
                     system,
                     ClusterSettings.CLUSTER,
-                    kind.word(),
+                    kind.label(),
                     ClusterSettings.NODES,
                     "3",
                     FaultSettings.FAULTS,
                     "disk")));
     try (RunSetup preparation = RunSetup.of(scenario, runs, List.of());
-        StandingCluster cluster = StandingCluster.start(preparation.request(), unused -> {});
+        InteractiveCluster cluster = InteractiveCluster.start(preparation.request(), unused -> {});
         var clients = preparation.request().system().clients(cluster.addresses(), PATIENCE)) {
       long written = 0;
       for (String fault : List.of("slow", "full", "error", "lost-writes")) {
         assertThat(call(clients, "n1", new Operation.Write("k", ++written)))
             .isInstanceOf(Outcome.Ok.class);
-        assertThat(cluster.strike(FaultSpec.parse("disk:" + fault)))
+        assertThat(cluster.inject(FaultSpec.parse("disk:" + fault)))
             .satisfies(record -> assertThat(record.effect()).isEqualTo(Effect.EFFECTIVE));
         assertThat(cluster.heal()).isEmpty();
         for (String node : cluster.nodes()) {

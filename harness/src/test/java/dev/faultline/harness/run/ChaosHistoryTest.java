@@ -16,7 +16,7 @@ import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.stats.StatsChecker;
-import dev.faultline.results.WallReading;
+import dev.faultline.results.WallClockAnchor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,8 +68,8 @@ class ChaosHistoryTest {
   /** A run of clients at 1 s, 10 s and 20 s whose cluster does not recover after 15 s. */
   @BeforeEach
   void recordARun() throws IOException {
-    write(NemesisEvents.clock(new WallReading(BEGIN, 0)));
-    write(NemesisEvents.main(0, List.of(), 1));
+    write(NemesisEvents.clock(new WallClockAnchor(BEGIN, 0)));
+    write(NemesisEvents.mainPhase(0, List.of(), 1));
     write(1, 1);
     write(10, 1);
     write(NemesisEvents.phase(seconds(15), "heal"));
@@ -81,8 +81,8 @@ class ChaosHistoryTest {
   }
 
   private History with(String told) throws IOException {
-    ChaosLog log = ChaosLog.of(told, "chaos.txt", NAMES);
-    assertThat(log.complaints()).isEmpty();
+    ChaosLog log = ChaosLog.parse(told, "chaos.txt", NAMES);
+    assertThat(log.errors()).isEmpty();
     ChaosHistory.add(file, log.faults());
     return HistoryReader.read(file);
   }
@@ -148,7 +148,7 @@ class ChaosHistoryTest {
         "1795448707 begin, \"expected a time, a fault name, the nodes\""
       })
   void aLineThatIsNotAFaultIsReported(String line, String why) {
-    assertThat(ChaosLog.of("\n" + line + "\n", "chaos.txt", NAMES).complaints())
+    assertThat(ChaosLog.parse("\n" + line + "\n", "chaos.txt", NAMES).errors())
         .singleElement()
         .asString()
         .contains("chaos.txt, line 2: ", why);
@@ -156,6 +156,6 @@ class ChaosHistoryTest {
 
   @Test
   void aLineThatIsBeingWrittenIsLeftForLater() {
-    assertThat(ChaosLog.of("17954487", "chaos.txt", NAMES).complaints()).isEmpty();
+    assertThat(ChaosLog.parse("17954487", "chaos.txt", NAMES).errors()).isEmpty();
   }
 }

@@ -70,7 +70,7 @@ class ClusterPhaseTest {
             RunListener.SILENT,
             new Interruptions(),
             null);
-    assertThat(environment.play(phase.carryOut())).isCompleted();
+    assertThat(environment.play(phase.execute())).isCompleted();
     return environment;
   }
 
@@ -94,8 +94,8 @@ class ClusterPhaseTest {
           request.workload(),
           request.plan(),
           request.upgrade(),
-          request.runs(),
-          request.again(),
+          request.runsDirectory(),
+          request.reproduceCommands(),
           request.certificates(),
           request.keepData(),
           request.watch());

@@ -3,10 +3,10 @@ package dev.faultline.harness.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.Seed;
-import dev.faultline.harness.commands.CommandEnd;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
+import dev.faultline.harness.commands.TestCommandResult;
 import dev.faultline.harness.loop.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,14 +44,14 @@ class CommandLoadTest {
       return new Running(
           code == HANGS
               ? new CompletableFuture<>()
-              : CompletableFuture.completedFuture(new CommandEnd(code, "output")));
+              : CompletableFuture.completedFuture(new TestCommandResult(code, "output")));
     }
   }
 
-  private record Running(CompletableFuture<CommandEnd> end) implements RunningCommand {
+  private record Running(CompletableFuture<TestCommandResult> onExit) implements RunningCommand {
     @Override
     public void cancel() {
-      end.complete(new CommandEnd(137, ""));
+      onExit.complete(new TestCommandResult(137, ""));
     }
   }
 
@@ -80,7 +80,7 @@ class CommandLoadTest {
           load.stop();
         });
     CompletionStage<?> work =
-        load.work(Duration.ofSeconds(5), Duration.ofSeconds(1), () -> calls.add("faults"));
+        load.runMainPhase(Duration.ofSeconds(5), Duration.ofSeconds(1), () -> calls.add("faults"));
     scheduler.runFor(Duration.ofSeconds(10));
     assertThat(work.toCompletableFuture()).isCompleted();
     assertThat(String.join("; ", calls)).isEqualTo(expected);

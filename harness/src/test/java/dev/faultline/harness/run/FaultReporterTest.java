@@ -93,11 +93,11 @@ class FaultReporterTest {
   @Test
   void peopleReadTheNameThatTheyWroteAndAReasonOnlyWhereSomethingWentWrong() {
     reporter.started(isolatedLeader(Effect.PENDING, ""));
-    assertThat(reporter.active()).isEqualTo("partition:isolate-leader n3");
+    assertThat(reporter.describeActive()).isEqualTo("partition:isolate-leader n3");
     reporter.stopped(isolatedLeader(Effect.EFFECTIVE, "seen by 4 probes"));
-    assertThat(reporter.active()).isEmpty();
+    assertThat(reporter.describeActive()).isEmpty();
     reporter.stopped(isolatedLeader(Effect.SKIPPED, "no leader was found"));
-    reporter.trouble("f1: n3: kill failed");
+    reporter.reportProblem("f1: n3: kill failed");
 
     assertThat(screen)
         .containsExactly(
@@ -116,10 +116,12 @@ class FaultReporterTest {
     return Stream.concat(
         Stream.concat(FaultSpec.names().stream(), Stream.of("slow:n1-n2"))
             .map(FaultSpec::parse)
-            .map(generator::draw),
+            .map(generator::generate),
         Stream.of("crash", "power-loss", "error", "stall")
             .map(action ->
-                FailpointText.parse(action + " before fsync:db call 2").step("f1", ROLES).fault()));
+                FailpointText.parse(action + " before fsync:db call 2")
+                    .toStep("f1", ROLES)
+                    .fault()));
   }
 
   @ParameterizedTest
@@ -135,8 +137,8 @@ class FaultReporterTest {
         NemesisEvents.event(current.timeNanos(), "stop", value.with("id", Json.of("f2")));
 
     assertThat(attributes(earlier)).isEqualTo(attributes(current));
-    assertThat(LegacyFaultEvents.isRepeatedBy(earlier, current)).isTrue();
-    assertThat(LegacyFaultEvents.isRepeatedBy(different, current)).isFalse();
+    assertThat(LegacyFaultEvents.isReproducedBy(earlier, current)).isTrue();
+    assertThat(LegacyFaultEvents.isReproducedBy(different, current)).isFalse();
   }
 
   @Test

@@ -131,6 +131,6 @@ class FillerWritesTest {
     public void nodeExited(String node) {}
 
     @Override
-    public void trouble(String what) {}
+    public void reportProblem(String what) {}
   }
 }

@@ -2,10 +2,10 @@ package dev.faultline.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.commands.CommandEnd;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
+import dev.faultline.harness.commands.TestCommandResult;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +22,8 @@ class HealthCommandRunnerTest {
     HealthCommandRunner place = place(new Place(List.of()));
     List<TestCommand> commands = place.list().toCompletableFuture().join();
     assertThat(commands).extracting(TestCommand::toString).containsExactly("anytime_health");
-    assertThat(place.start(commands.getFirst(), Map.of()).end().toCompletableFuture())
-        .isCompletedWithValue(new CommandEnd(0, "healthy: n1, n3"));
+    assertThat(place.start(commands.getFirst(), Map.of()).onExit().toCompletableFuture())
+        .isCompletedWithValue(new TestCommandResult(0, "healthy: n1, n3"));
   }
 
   private static HealthCommandRunner place(CommandRunner... others) {

@@ -12,13 +12,13 @@ class InterruptionsTest {
   @Test
   void aRunInAnotherJvmEndsWithAnInterruption() throws IOException {
     Process running = endless();
-    interruptions.elsewhere(running);
+    interruptions.registerChildJvm(running);
     assertThat(running.isAlive()).isTrue();
     interruptions.interrupt();
     assertThat(running.onExit().join().exitValue()).isNotZero();
 
     Process late = endless();
-    interruptions.elsewhere(late);
+    interruptions.registerChildJvm(late);
     assertThat(late.onExit().join().exitValue()).isNotZero();
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.faultline.harness.run.RunFiles.NodeData;
-import dev.faultline.results.RunSummary.KeptData;
+import dev.faultline.results.RunSummary.RetainedData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,9 +26,9 @@ class NodeDataTest {
     write("n1/vote", 10, 3);
     write("n2/log/1", 600, 1);
 
-    KeptData kept = new NodeData(data, 1_000).trim();
+    RetainedData kept = new NodeData(data, 1_000).trim();
 
-    assertThat(kept).isEqualTo(new KeptData(1_210, 600));
+    assertThat(kept).isEqualTo(new RetainedData(1_210, 600));
     assertThat(data.resolve("n1/log/1")).doesNotExist();
     assertThat(data.resolve("n1/log/2")).exists();
     assertThat(data.resolve("n1/vote")).exists();
@@ -43,9 +43,9 @@ class NodeDataTest {
     Path file = write("n1/wal", 0, 1);
     Files.write(file, reserved);
 
-    KeptData kept = new NodeData(data, 10_000).trim();
+    RetainedData kept = new NodeData(data, 10_000).trim();
 
-    assertThat(kept).isEqualTo(new KeptData(2 * 4_096, 0));
+    assertThat(kept).isEqualTo(new RetainedData(2 * 4_096, 0));
     assertThat(file).as("reads as before").hasBinaryContent(reserved);
     try (var files = Files.list(data.resolve("n1"))) {
       assertThat(files).containsExactly(file);
@@ -54,7 +54,7 @@ class NodeDataTest {
 
   @Test
   void aRunWithoutDataKeepsNone() throws IOException {
-    assertThat(new NodeData(data.resolve("nowhere")).trim()).isEqualTo(new KeptData(0, 0));
+    assertThat(new NodeData(data.resolve("nowhere")).trim()).isEqualTo(new RetainedData(0, 0));
   }
 
   @Test

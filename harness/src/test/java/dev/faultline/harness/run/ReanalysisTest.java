@@ -7,7 +7,7 @@ import dev.faultline.harness.StoredData;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary;
-import dev.faultline.results.WallReading;
+import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.text.ScreenStyle;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,7 +72,7 @@ class ReanalysisTest {
         .as("a run that was moved, or fetched from another machine")
         .startsWith("./faultline run -f " + moved.resolve("scenario.yaml"));
     assertThat(summary.clock())
-        .isEqualTo(new WallReading(Instant.parse("2026-11-23T02:14:07Z"), 5));
+        .isEqualTo(new WallClockAnchor(Instant.parse("2026-11-23T02:14:07Z"), 5));
   }
 
   @Test
@@ -81,8 +81,13 @@ class ReanalysisTest {
     RunReport of = Reanalysis.of(run);
     RunReport valid =
         new RunReport(
-            of.about(), of.directory(), of.history(), List.of(), Verdict.valid(), ExitCode.VALID);
-    assertThat(valid.and(Verdict.unknown("a client broke its contract")).exitCode())
+            of.metadata(),
+            of.directory(),
+            of.history(),
+            List.of(),
+            Verdict.valid(),
+            ExitCode.VALID);
+    assertThat(valid.withVerdict(Verdict.unknown("a client broke its contract")).exitCode())
         .isEqualTo(ExitCode.UNKNOWN);
   }
 

@@ -45,12 +45,12 @@ class ReplacedNodesIT {
             GivenOptions.ofOptions(
                 Map.of(ClusterSettings.SYSTEM, system, ClusterSettings.NODES, "3")));
     try (RunSetup preparation = RunSetup.of(scenario, runs, List.of());
-        StandingCluster cluster = StandingCluster.start(preparation.request(), unused -> {});
+        InteractiveCluster cluster = InteractiveCluster.start(preparation.request(), unused -> {});
         var clients = preparation.request().system().clients(cluster.addresses(), PATIENCE)) {
       await().until(() -> ask(clients, "n1", new Operation.Write("k", 7)) instanceof Outcome.Ok);
       Set<String> replaced = new HashSet<>();
       while (!replaced.containsAll(cluster.nodes())) {
-        FaultRecord fault = cluster.strike(FaultSpec.parse("member:one"));
+        FaultRecord fault = cluster.inject(FaultSpec.parse("member:one"));
         if (fault.effect() == Effect.EFFECTIVE) {
           replaced.addAll(fault.targets());
         }

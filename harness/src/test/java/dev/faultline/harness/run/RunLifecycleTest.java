@@ -88,7 +88,7 @@ class RunLifecycleTest {
   @Test
   void clientsGoOnWhileTheClusterRecovers() throws Exception {
     cluster.appliedByThird = 3;
-    CompletableFuture<?> result = life(KILL_ONE).lead().toCompletableFuture();
+    CompletableFuture<?> result = life(KILL_ONE).run().toCompletableFuture();
     scheduler.runFor(Duration.ofSeconds(12));
     assertThat(phases()).endsWith("heal");
     cluster.appliedByThird = Long.MAX_VALUE;
@@ -149,7 +149,7 @@ class RunLifecycleTest {
     if (missing == null) {
       assertThat(verdict()).isEqualTo(Verdict.valid());
     } else {
-      assertThat(said(Phase.UNRECOVERED, Phase.MISSING)).isEqualTo(Json.of(missing));
+      assertThat(said(Phase.UNRECOVERED, Phase.UNMET_CONDITION)).isEqualTo(Json.of(missing));
       assertThat(verdict()).isEqualTo(Verdict.invalid());
     }
   }
@@ -204,7 +204,7 @@ class RunLifecycleTest {
     RunLifecycle life = life(KILL_ONE);
     scheduler.after(
         Duration.ofMillis(2_051).toNanos(), () -> life.nodeExited(new NodeExit("n2", 1)));
-    var unused = life.lead();
+    var unused = life.run();
     scheduler.runUntilIdle();
     assertThat(verdict())
         .isEqualTo(
@@ -293,7 +293,7 @@ class RunLifecycleTest {
     RunLifecycle life = life(FaultPlan.EMPTY);
     scheduler.after(Duration.ofSeconds(7).toNanos(), () -> cluster.linksAnswer = false);
     scheduler.after(Duration.ofSeconds(14).toNanos(), () -> cluster.linksAnswer = true);
-    var unused = life.lead();
+    var unused = life.run();
     scheduler.runUntilIdle();
     assertThat(recovery().summary()).matches("recovered 6\\.\\d s after healing");
     assertThat(said(Phase.RECOVERED, "nanos"))
@@ -331,7 +331,7 @@ class RunLifecycleTest {
   void aLeaderThatIsReplacedNeedNotTakeWritesAnyMore() throws Exception {
     cluster.namesLeader = false;
     clients.behavior = "RWW";
-    CompletableFuture<?> result = life(KILL_ONE).lead().toCompletableFuture();
+    CompletableFuture<?> result = life(KILL_ONE).run().toCompletableFuture();
     scheduler.runFor(Duration.ofSeconds(12));
     assertThat(phases()).endsWith("heal");
     cluster.leader = "n3";
@@ -351,7 +351,7 @@ class RunLifecycleTest {
   @Test
   void aRunThatIsStoppedIsHealedAndUnknown() throws Exception {
     RunLifecycle life = life(KILL_ONE);
-    CompletableFuture<?> result = life.lead().toCompletableFuture();
+    CompletableFuture<?> result = life.run().toCompletableFuture();
     scheduler.runFor(Duration.ofSeconds(3));
     life.stop("interrupted");
     scheduler.runUntilIdle();
@@ -366,7 +366,7 @@ class RunLifecycleTest {
   void stoppingEndsTheWaitForRecovery() throws Exception {
     cluster.appliedByThird = 3;
     RunLifecycle life = life(KILL_ONE);
-    CompletableFuture<?> result = life.lead().toCompletableFuture();
+    CompletableFuture<?> result = life.run().toCompletableFuture();
     scheduler.runFor(Duration.ofSeconds(12));
     assertThat(phases()).endsWith("heal");
     life.stop("interrupted");
@@ -378,7 +378,7 @@ class RunLifecycleTest {
   @Test
   void aNodeThatEndsUnaskedIsTakenDownOnce() throws Exception {
     RunLifecycle life = life(FaultPlan.EMPTY);
-    CompletableFuture<?> result = life.lead().toCompletableFuture();
+    CompletableFuture<?> result = life.run().toCompletableFuture();
     scheduler.runFor(Duration.ofSeconds(3));
     life.nodeExited(new NodeExit("n2", 137));
     life.nodeExited(new NodeExit("n2", 137));
@@ -405,7 +405,7 @@ class RunLifecycleTest {
           var unused = cluster.kill("n3");
           life.nodeExited(new NodeExit("n3", 2));
         });
-    var unused = life.lead();
+    var unused = life.run();
     scheduler.runUntilIdle();
     assertThat(phases())
         .containsSubsequence("corrupted", "refused", "recovered")
@@ -437,7 +437,7 @@ class RunLifecycleTest {
   }
 
   private List<String> lead(FaultPlan plan) {
-    CompletableFuture<List<String>> result = life(plan).lead().toCompletableFuture();
+    CompletableFuture<List<String>> result = life(plan).run().toCompletableFuture();
     scheduler.runUntilIdle();
     return result.join();
   }
@@ -511,7 +511,7 @@ class RunLifecycleTest {
     List<CheckResult> results =
         new CheckerSuite(
                 new LinearizabilityChecker(Models.named("cas-register").orElseThrow()),
-                Checkers.ofEveryRun(List.of()),
+                Checkers.generalCheckers(List.of()),
                 Duration.ofSeconds(20))
             .check(new Recording(all, null));
     return CheckerSuite.verdict(results, all);

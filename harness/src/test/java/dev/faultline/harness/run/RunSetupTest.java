@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.cluster.LinkBackend;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -191,7 +191,7 @@ class RunSetupTest {
     assertThat(
             run.system()
                 .process(
-                    FirstStart.nowhere(run.system(), List.of("n1")),
+                    NodeProvisioning.placeholderAddresses(run.system(), List.of("n1")),
                     run.scenario().cluster().options())
                 .words())
         .endsWith(told);

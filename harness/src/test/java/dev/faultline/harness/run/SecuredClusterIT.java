@@ -42,7 +42,7 @@ class SecuredClusterIT {
     try (RunSetup preparation = RunSetup.of(scenario, runs, List.of())) {
       RunRequest request = preparation.request();
       Path keys;
-      try (StandingCluster cluster = StandingCluster.start(request, unused -> {});
+      try (InteractiveCluster cluster = InteractiveCluster.start(request, unused -> {});
           var known = request.system().clients(cluster.addresses(), PATIENCE);
           var stranger = new JetcdClientFactory(cluster.addresses(), Duration.ofSeconds(2), null)) {
         keys = RunFiles.certificates(cluster.directory());
@@ -50,7 +50,7 @@ class SecuredClusterIT {
         assertThat(write(known)).isInstanceOf(Outcome.Ok.class);
         assertThat(write(stranger)).isNotInstanceOf(Outcome.Ok.class);
 
-        assertThat(cluster.strike(FaultSpec.parse("partition:isolate-leader")).effect())
+        assertThat(cluster.inject(FaultSpec.parse("partition:isolate-leader")).effect())
             .isEqualTo(Effect.EFFECTIVE);
         assertThat(cluster.heal()).isEmpty();
         assertThat(write(known)).isInstanceOf(Outcome.Ok.class);

@@ -28,7 +28,7 @@ final class ShortHunt {
     new Hunt(
             GivenOptions.ofOptions(known),
             new Seed(5),
-            new Hunt.Limits(Hunt.Limits.AS_LONG_AS_IT_TAKES, most, true),
+            new Hunt.Limits(Hunt.Limits.UNLIMITED, most, true),
             runs::add)
         .run(1);
     return runs;

@@ -30,7 +30,7 @@ class SimulatedFaultEffectsTest {
             "seed=5",
             "faults=" + fault)) {
       String[] parts = option.split("=", 2);
-      options = options.with(Scenario.named(parts[0]), parts[1]);
+      options = options.with(Scenario.keyNamed(parts[0]), parts[1]);
     }
 
     SimulatedRun run;

@@ -98,7 +98,7 @@ class SimulatorChoiceTest {
 
   private static void assumeLinuxSimulator() {
     try {
-      NodePrograms.require().checkMachine();
+      NodePrograms.require().checkHost();
     } catch (EnvironmentException e) {
       abort(e.what());
     }

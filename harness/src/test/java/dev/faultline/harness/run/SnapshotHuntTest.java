@@ -30,6 +30,6 @@ class SnapshotHuntTest {
 
     assertThat(runs)
         .allSatisfy(run -> assertThat(run.run().foundNothing()).as(run.summary()).isTrue())
-        .anySatisfy(run -> assertThat(run.run().moments()).containsKey(moment));
+        .anySatisfy(run -> assertThat(run.run().coveragePoints()).containsKey(moment));
   }
 }

@@ -58,7 +58,7 @@ class StagedStartTest {
         }
 
         @Override
-        public CompletionStage<Void> mayEnd(String node, String fault, boolean may) {
+        public CompletionStage<Void> setExitAllowed(String node, String fault, boolean may) {
           mayExit = may;
           return CompletableFuture.completedFuture(null);
         }
@@ -71,7 +71,7 @@ class StagedStartTest {
         }
 
         @Override
-        public CompletionStage<FaultedNode> faulted(String node) {
+        public CompletionStage<FaultedNode> faultTarget(String node) {
           InetSocketAddress any = Loopback.at(1);
           NodeAddresses addresses =
               new NodeAddresses(node, any, any, any, any, Map.of(), Optional.empty(), "");

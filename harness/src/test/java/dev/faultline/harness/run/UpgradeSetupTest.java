@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -56,7 +56,7 @@ class UpgradeSetupTest {
     for (String option : options.split(" ", -1)) {
       String[] parts = option.split("=", 2);
       String value = parts[1].endsWith(".yaml") ? directory.resolve(parts[1]).toString() : parts[1];
-      given = given.with(Scenario.named(parts[0]), value);
+      given = given.with(Scenario.keyNamed(parts[0]), value);
     }
     try (RunSetup setup = RunSetup.of(Scenario.resolve(given))) {
       return setup.request();
@@ -80,7 +80,9 @@ class UpgradeSetupTest {
     assertThat(
             upgrade
                 .system()
-                .process(FirstStart.nowhere(upgrade.system(), upgrade.nodes()), upgrade.options())
+                .process(
+                    NodeProvisioning.placeholderAddresses(upgrade.system(), upgrade.nodes()),
+                    upgrade.options())
                 .words())
         .contains("lib-2.0");
     assertThat(List.of(upgrade.from(), upgrade.to())).containsExactly("1.0", "2.0");

@@ -67,7 +67,7 @@ final class VirtualEnvironment implements RunEnvironment {
   }
 
   @Override
-  public String hint() {
+  public String startupAdvice() {
     return "There is nowhere to look.";
   }
 
@@ -77,7 +77,7 @@ final class VirtualEnvironment implements RunEnvironment {
   }
 
   @Override
-  public void begins() {}
+  public void beforeClientsStart() {}
 
   void record(Event event) {
     if (Thread.currentThread() != thread) {

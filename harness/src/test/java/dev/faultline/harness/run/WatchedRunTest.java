@@ -46,7 +46,7 @@ class WatchedRunTest {
     String others =
         Arrays.stream(SimulatorFault.values())
             .filter(fault -> fault != only)
-            .map(SimulatorFault::word)
+            .map(SimulatorFault::label)
             .collect(Collectors.joining(","));
     Map<ScenarioKey<?>, String> options = new HashMap<>();
     Map.of("cluster", "simulated", "system", system, "duration", "5s", "without", others)

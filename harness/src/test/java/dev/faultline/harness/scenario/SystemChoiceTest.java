@@ -28,16 +28,16 @@ class SystemChoiceTest {
   @Test
   void theExtensionOfAFileMayBeInUpperCase() {
     Path file = directory.resolve("shop.YAML");
-    assertThat(scenario(file.toString()).system()).isEqualTo(new SystemChoice.Described(file));
-    assertThat(new SystemChoice.Described(file).baseName()).isEqualTo("shop");
+    assertThat(scenario(file.toString()).system()).isEqualTo(new SystemChoice.DefinitionFile(file));
+    assertThat(new SystemChoice.DefinitionFile(file).baseName()).isEqualTo("shop");
   }
 
   @Test
   void aMissingFileResolvesSoThatItsStoredRunsCanBeAnalyzed() {
     Path missing = directory.resolve("gone.yml");
     assertThat(scenario(missing.toString()).system())
-        .isEqualTo(new SystemChoice.Described(missing));
-    assertThat(new SystemChoice.Described(missing).baseName()).isEqualTo("gone");
+        .isEqualTo(new SystemChoice.DefinitionFile(missing));
+    assertThat(new SystemChoice.DefinitionFile(missing).baseName()).isEqualTo("gone");
   }
 
   @Test
@@ -49,12 +49,12 @@ class SystemChoiceTest {
     ComposeFile.Images images =
         new ComposeFile.Images() {
           @Override
-          public boolean haveCommands(Service service) {
+          public boolean hasTestCommands(Service service) {
             return service.name().equals("load");
           }
 
           @Override
-          public boolean openPorts(Service service) {
+          public boolean exposesPorts(Service service) {
             return true;
           }
         };

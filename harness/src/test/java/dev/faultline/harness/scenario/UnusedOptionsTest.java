@@ -25,7 +25,7 @@ class UnusedOptionsTest {
       String unused, String text, String decides, String said, String reason) {
     Map<ScenarioKey<?>, String> given = Map.of(key(unused), text, key(decides), said);
     Scenario scenario = Scenario.resolve(GivenOptions.ofOptions(given));
-    assertThat(scenario.unused(given.keySet()))
+    assertThat(scenario.unusedWarnings(given.keySet()))
         .singleElement()
         .asString()
         .startsWith("--" + unused + " is ignored")
@@ -37,7 +37,7 @@ class UnusedOptionsTest {
     Map<ScenarioKey<?>, String> given =
         Map.of(key("faults"), "kill", key("every"), "3s", key("values"), "small");
     Scenario scenario = Scenario.resolve(GivenOptions.ofOptions(given));
-    assertThat(scenario.unused(given.keySet())).isEmpty();
+    assertThat(scenario.unusedWarnings(given.keySet())).isEmpty();
   }
 
   private static ScenarioKey<?> key(String word) {

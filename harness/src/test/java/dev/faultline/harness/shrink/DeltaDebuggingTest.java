@@ -42,12 +42,12 @@ class DeltaDebuggingTest {
   void theResultIsOneMinimalButNeedNotBeTheSmallest() throws Exception {
     // Two ways to the same thing: a pair on the left, or a single one on the right.
     List<Integer> left =
-        ShrinkSearch.smallest(MANY, part -> part.containsAll(List.of(10, 20)) || part.contains(90));
+        ShrinkSearch.minimize(MANY, part -> part.containsAll(List.of(10, 20)) || part.contains(90));
     assertThat(left).isIn(List.of(10, 20), List.of(90));
   }
 
   private List<Integer> smallest(List<Integer> all, Set<Integer> needed) throws Exception {
-    return ShrinkSearch.smallest(
+    return ShrinkSearch.minimize(
         all,
         part -> {
           tried.add(part);

@@ -9,7 +9,7 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.logs.LogsChecker.Trouble;
+import dev.faultline.checkers.logs.LogsChecker.LogAnomaly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ class FindingMatcherTest {
     }
 
     List<String> doubts(Run other) {
-      return matcher().doubts(other.matcher().original());
+      return matcher().caveats(other.matcher().original());
     }
   }
 
@@ -141,7 +141,7 @@ class FindingMatcherTest {
 
   private Run crash(String node, String message) throws IOException {
     Finding exit =
-        new Finding(Finding.Severity.VIOLATION, Trouble.EXITED, "", null, List.of(), List.of())
+        new Finding(Finding.Severity.VIOLATION, LogAnomaly.EXITED, "", null, List.of(), List.of())
             .with(About.NOTHING.withNodes(node).withWhich("logged " + message));
     return new Run(history(WRITE), List.of(invalid("logs", exit)));
   }

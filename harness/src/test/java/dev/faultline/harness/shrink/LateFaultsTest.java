@@ -45,7 +45,8 @@ class LateFaultsTest {
     TimeLimit limit = new TimeLimit(Duration.ofDays(1));
     var matcher = new FindingMatcher(run.history(), run.results());
     var reproducer =
-        new Reproducer(matcher, candidate, new ExperimentRunner(Optional.empty(), limit.end()));
+        new Reproducer(
+            matcher, candidate, new ExperimentRunner(Optional.empty(), limit.expiration()));
 
     Reproduction smallest =
         new ShrinkSearch(
@@ -62,9 +63,9 @@ class LateFaultsTest {
     Candidate empty = withoutDisk.withoutStepsInSameSetup(List.of("early"));
 
     assertThat(withoutDisk.plan().steps()).map(FaultStep::id).containsExactly("early");
-    assertThat(withoutDisk.scenario().world().always())
+    assertThat(withoutDisk.scenario().simulatorFaults().forcedFeatures())
         .containsExactly(SimulatorFeature.WRITE_TRACKING);
-    assertThat(empty.scenario().world().always())
+    assertThat(empty.scenario().simulatorFaults().forcedFeatures())
         .containsExactlyInAnyOrder(SimulatorFeature.values());
   }
 }

@@ -54,7 +54,7 @@ final class ShrunkRuns {
     Map<ScenarioKey<?>, String> given = new LinkedHashMap<>();
     options.forEach((key, value) -> given.put(Scenario.key(key).orElseThrow(), value));
     AtomicReference<HuntedRun> found = new AtomicReference<>();
-    Hunt.Limits limits = new Hunt.Limits(Hunt.Limits.AS_LONG_AS_IT_TAKES, MAX_RUNS, false);
+    Hunt.Limits limits = new Hunt.Limits(Hunt.Limits.UNLIMITED, MAX_RUNS, false);
     GivenOptions common = GivenOptions.ofOptions(given);
     AtomicReference<Hunt> hunt = new AtomicReference<>();
     hunt.set(
@@ -75,7 +75,7 @@ final class ShrunkRuns {
     if (run == null) {
       throw new AssertionError("nothing found with " + options);
     }
-    GivenOptions all = common.overlaidWith(GivenOptions.ofOptions(run.drawn()));
+    GivenOptions all = common.overlaidWith(GivenOptions.ofOptions(run.generatedOptions()));
     Candidate candidate;
     try (RunSetup drawn = RunSetup.of(Scenario.resolve(all))) {
       candidate =
@@ -95,8 +95,8 @@ final class ShrunkRuns {
   }
 
   private static SimulatorFaultRates world(HuntedRun run) {
-    Seed seed = Seed.parse(Objects.requireNonNull(run.drawn().get(Scenario.SEED)));
-    return SimulatorFaultRates.draw(seed.fork("world").random());
+    Seed seed = Seed.parse(Objects.requireNonNull(run.generatedOptions().get(Scenario.SEED)));
+    return SimulatorFaultRates.generate(seed.fork("world").random());
   }
 
   /** Reads options as a run keeps them: nothing in them depends on anything else any more. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.simulation.SimulatorFault;
-import dev.faultline.harness.story.NodeStory;
+import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.results.FindingKind;
 import java.time.Duration;
 import java.util.Arrays;
@@ -24,7 +24,7 @@ class ShrunkWorldsTest {
     String others =
         Arrays.stream(SimulatorFault.values())
             .filter(other -> other != fault)
-            .map(SimulatorFault::word)
+            .map(SimulatorFault::label)
             .collect(Collectors.joining(","));
     boolean isAskedFor = SimulatorFault.OPT_IN.contains(fault);
     ShrunkRuns.Small small =
@@ -35,10 +35,10 @@ class ShrunkWorldsTest {
                 "without",
                 others,
                 "with",
-                isAskedFor ? fault.word() : ""),
+                isAskedFor ? fault.label() : ""),
             Duration.ofMillis(500),
             world -> isAskedFor || world.faults().containsKey(fault));
-    SimulatedRun watched = ShrunkRuns.again(small.shown().candidate(), new NodeStory());
+    SimulatedRun watched = ShrunkRuns.again(small.shown().candidate(), new NodeEventCollector());
     assertThat(FindingKind.allIn(watched.results())).startsWith(small.found());
     assertThat(FindingKind.allIn(watched.results()))
         .isEqualTo(FindingKind.allIn(small.shown().results()));

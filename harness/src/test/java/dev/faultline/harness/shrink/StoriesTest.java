@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
-import dev.faultline.harness.story.NodeStory;
+import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.harness.story.Story;
 import dev.faultline.harness.story.Story.StoryStep;
 import dev.faultline.harness.vary.Candidate;
@@ -66,7 +66,7 @@ class StoriesTest {
   }
 
   private static String of(Candidate candidate) throws Exception {
-    NodeStory nodes = new NodeStory();
+    NodeEventCollector nodes = new NodeEventCollector();
     SimulatedRun run = ShrunkRuns.again(candidate, nodes);
     List<StoryStep> story = Story.of(run.history(), run.results(), nodes);
     return String.join("\n", Story.lines(story, ScreenText.WIDTH)) + "\n";

@@ -39,7 +39,8 @@ class TimeLimitTest {
           }
         };
 
-    assertThat(new ExperimentRunner(Optional.empty(), limit.end()).run(experiment)).isFalse();
-    assertThat(limit.isOver()).isTrue();
+    assertThat(new ExperimentRunner(Optional.empty(), limit.expiration()).run(experiment))
+        .isFalse();
+    assertThat(limit.isExpired()).isTrue();
   }
 }

@@ -301,7 +301,7 @@ class HostScriptIT {
     String address = "198.18.0.1";
     HostRules rules =
         new HostRules(Map.of("n1", address, "n2", address), Set.of(11000), Map.of())
-            .observing(Map.of("n1", List.of("tcp/12000")));
+            .withObservedPorts(Map.of("n1", List.of("tcp/12000")));
     Map<Link, LinkState> cut = Map.of(new Link("n2", "n1"), LinkState.CUT);
     List<String> output =
         run(
@@ -326,8 +326,8 @@ class HostScriptIT {
             """
                 .formatted(
                     address,
-                    quoted(rules.filter("faultline_1", "n1", cut, Set.of())),
-                    quoted(rules.filter("faultline_1", "n1", Map.of(), Set.of("n2")))));
+                    quoted(rules.filterRequest("faultline_1", "n1", cut, Set.of())),
+                    quoted(rules.filterRequest("faultline_1", "n1", Map.of(), Set.of("n2")))));
     assumeTrue(output.get(1).equals("0"), "this kernel cannot reset connections");
     assertThat(output).startsWith("tcp/12000 ", "0", "timeout", "0", "1");
     assertThat(output.getLast()).as("time to connect to the other service").containsOnlyDigits();

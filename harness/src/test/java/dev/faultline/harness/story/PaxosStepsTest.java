@@ -24,7 +24,9 @@ class PaxosStepsTest {
     Finding finding =
         new Finding(Finding.Severity.VIOLATION, "it is so", null, List.of(0), List.of());
     return new PaxosSteps(new Subject(finding.with(about), List.of(0), Set.of()))
-        .of(List.of(events)).stream().map(step -> step.weight() + " " + step.text()).toList();
+        .buildSteps(List.of(events)).stream()
+            .map(step -> step.importance() + " " + step.text())
+            .toList();
   }
 
   @Test
@@ -35,23 +37,23 @@ class PaxosStepsTest {
                 new PaxosEvent.Proposed(1, "n1", 3, ONE),
                 new PaxosEvent.Accepted(2, "n3", 3, 7),
                 new IncarnationEvent.Applied(3, "n1", ONE, false),
-                new PaxosEvent.Asked(4, "n2", 9, 7),
+                new PaxosEvent.SentPrepare(4, "n2", 9, 7),
                 new PaxosEvent.Promised(5, "n3", 9, "n2", List.of(new PaxosEvent.Proposal(3, ONE))),
                 new PaxosEvent.Proposed(6, "n2", 9, TWO)))
         .containsExactly(
-            "PROOF n1 proposes under number 3, without a promise from any other node",
+            "ESSENTIAL n1 proposes under number 3, without a promise from any other node",
             "BACKGROUND n1 proposes k = 1 for slot 7",
             "BACKGROUND n1 applies k = 1 for slot 7, which n3 also accepted",
             "BACKGROUND n2 asks for promises under number 9, for slots 7 and up",
             "BACKGROUND n3 promises n2 to accept nothing below 9, and reports that it has accepted k = 1 for slot 7 under 3",
-            "TURN n2 proposes under number 9, with the promises of n3",
-            "PROOF n2 proposes k = 2 for slot 7 under 9, where n1 had proposed k = 1 under 3");
+            "TURNING_POINT n2 proposes under number 9, with the promises of n3",
+            "ESSENTIAL n2 proposes k = 2 for slot 7 under 9, where n1 had proposed k = 1 under 3");
   }
 
   @Test
   void howTheNumbersOfABrokenWordWerePromisedIsProof() {
-    NodeEvent first = new PaxosEvent.Asked(1, "n1", 3, 7);
-    NodeEvent second = new PaxosEvent.Asked(2, "n2", 9, 7);
+    NodeEvent first = new PaxosEvent.SentPrepare(1, "n1", 3, 7);
+    NodeEvent second = new PaxosEvent.SentPrepare(2, "n2", 9, 7);
     NodeEvent promised = new PaxosEvent.Promised(2, "n3", 9, "n2", List.of());
     assertThat(
             told(
@@ -60,14 +62,14 @@ class PaxosStepsTest {
                 new PaxosEvent.Proposed(1, "n1", 3, ONE),
                 second,
                 promised,
-                new NodeEvent.Began(4, "n3", 2, false),
+                new NodeEvent.Started(4, "n3", 2, false),
                 RaftStepsTest.found(ServerInvariant.PROMISE_KEPT, first, second, promised)))
         .containsExactly(
-            "PROOF n1 asks for promises under number 3, for slots 7 and up",
-            "PROOF n1 proposes under number 3, without a promise from any other node",
-            "PROOF n2 asks for promises under number 9, for slots 7 and up",
-            "PROOF n3 promises n2 to accept nothing below 9",
-            "TURN n3 restarts after a power loss");
+            "ESSENTIAL n1 asks for promises under number 3, for slots 7 and up",
+            "ESSENTIAL n1 proposes under number 3, without a promise from any other node",
+            "ESSENTIAL n2 asks for promises under number 9, for slots 7 and up",
+            "ESSENTIAL n3 promises n2 to accept nothing below 9",
+            "TURNING_POINT n3 restarts after a power loss");
   }
 
   @Test
@@ -78,11 +80,11 @@ class PaxosStepsTest {
                 new PaxosEvent.Promised(1, "n3", 3, "n1", List.of()),
                 new PaxosEvent.Proposed(2, "n1", 3, ONE),
                 new PaxosEvent.Accepted(3, "n3", 3, 7),
-                new PaxosEvent.Asked(4, "n2", 9, 7),
+                new PaxosEvent.SentPrepare(4, "n2", 9, 7),
                 new PaxosEvent.Promised(5, "n3", 9, "n2", List.of())))
         .last()
         .isEqualTo(
-            "PROOF n3 promises n2 to accept nothing below 9, and does not report that it has accepted k = 1 for slot 7");
+            "ESSENTIAL n3 promises n2 to accept nothing below 9, and does not report that it has accepted k = 1 for slot 7");
   }
 
   @Test
@@ -95,6 +97,6 @@ class PaxosStepsTest {
                 new PaxosEvent.AllowedRead(3, "n2", "n3", 6)))
         .containsExactly(
             "BACKGROUND n1 applies k = 1 for slot 7",
-            "PROOF n2 lets n3 answer a read as of slot 6, but k = 1 for slot 7 is chosen");
+            "ESSENTIAL n2 lets n3 answer a read as of slot 6, but k = 1 for slot 7 is chosen");
   }
 }

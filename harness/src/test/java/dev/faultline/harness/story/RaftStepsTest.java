@@ -8,7 +8,7 @@ import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.harness.simulation.MachineEvent;
-import dev.faultline.harness.simulation.MachineEvent.LeftFile;
+import dev.faultline.harness.simulation.MachineEvent.SurvivingFile;
 import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
@@ -36,7 +36,9 @@ class RaftStepsTest {
         new Finding(Finding.Severity.VIOLATION, kind, "it is so", null, List.of(0), List.of());
     Subject subject = new Subject(finding.with(about), List.of(), Set.of("k=1"));
     return new RaftSteps(subject)
-        .of(List.of(events)).stream().map(step -> step.weight() + " " + step.text()).toList();
+        .buildSteps(List.of(events)).stream()
+            .map(step -> step.importance() + " " + step.text())
+            .toList();
   }
 
   /** Returns the end of a node that has found {@code promise} broken, by what others did. */
@@ -52,14 +54,14 @@ class RaftStepsTest {
     assertThat(
             told(
                 About.NOTHING,
-                new IncarnationEvent.Found(1, "n1", 0, List.of(), 1),
-                new NodeEvent.Began(1, "n1", 1, false),
+                new IncarnationEvent.Recovered(1, "n1", 0, List.of(), 1),
+                new NodeEvent.Started(1, "n1", 1, false),
                 new RaftEvent.Appended(2, "n1", ONE),
-                new IncarnationEvent.Found(3, "n1", 0, List.of(ONE), 2),
-                new NodeEvent.Began(3, "n1", 2, false)))
+                new IncarnationEvent.Recovered(3, "n1", 0, List.of(ONE), 2),
+                new NodeEvent.Started(3, "n1", 2, false)))
         .containsExactly(
             "BACKGROUND n1 appends entry 7 of term 1 (k = 1) to its log",
-            "PROOF n1 restarts after a power loss; not on its disk: entry 7 of term 1 (k = 1)");
+            "ESSENTIAL n1 restarts after a power loss; not on its disk: entry 7 of term 1 (k = 1)");
   }
 
   @Test
@@ -67,20 +69,21 @@ class RaftStepsTest {
     assertThat(
             told(
                 About.NOTHING,
-                new MachineEvent.LostPower(1, "n1", List.of(new LeftFile("wal-1.log", 9, 20))),
-                new MachineEvent.LostPower(2, "n2", List.of(new LeftFile("wal-1.log", 5, 20))),
-                new MachineEvent.LostPower(3, "n1", List.of(new LeftFile("wal-1.log", 40, 40))),
+                new MachineEvent.LostPower(1, "n1", List.of(new SurvivingFile("wal-1.log", 9, 20))),
+                new MachineEvent.LostPower(2, "n2", List.of(new SurvivingFile("wal-1.log", 5, 20))),
+                new MachineEvent.LostPower(
+                    3, "n1", List.of(new SurvivingFile("wal-1.log", 40, 40))),
                 found(ServerInvariant.PERSISTENT_STATE)))
         .containsExactly(
-            "PROOF n1 stops in the middle of a write, leaving wal-1.log with 9 of 20 bytes; when it fails to start, that file has 40 bytes",
-            "PROOF n1 loses power and its unsynced writes; remaining: wal-1.log",
-            "PROOF n1 restarts and reads its disk");
+            "ESSENTIAL n1 stops in the middle of a write, leaving wal-1.log with 9 of 20 bytes; when it fails to start, that file has 40 bytes",
+            "ESSENTIAL n1 loses power and its unsynced writes; remaining: wal-1.log",
+            "ESSENTIAL n1 restarts and reads its disk");
   }
 
   @Test
   void showsATornFileAmongManyAndOnlyTheFirstFailingNode() {
-    List<LeftFile> files = new ArrayList<>(List.of(new LeftFile("a.snap", 9, 20)));
-    List.of("b", "c", "d", "e").forEach(name -> files.add(new LeftFile(name, 1, 1)));
+    List<SurvivingFile> files = new ArrayList<>(List.of(new SurvivingFile("a.snap", 9, 20)));
+    List.of("b", "c", "d", "e").forEach(name -> files.add(new SurvivingFile(name, 1, 1)));
     assertThat(
             told(
                 About.NOTHING,
@@ -89,8 +92,8 @@ class RaftStepsTest {
                 found(ServerInvariant.PERSISTENT_STATE),
                 new NodeEvent.Failed(9, "n2", new IllegalStateException("no"))))
         .containsExactly(
-            "PROOF n1 loses power and its unsynced writes; remaining: a.snap with 9 of 20 bytes, c, d and e, among others",
-            "PROOF n1 restarts and reads its disk");
+            "ESSENTIAL n1 loses power and its unsynced writes; remaining: a.snap with 9 of 20 bytes, c, d and e, among others",
+            "ESSENTIAL n1 restarts and reads its disk");
   }
 
   @Test
@@ -99,15 +102,15 @@ class RaftStepsTest {
             told(
                 About.NOTHING.withEntries(6, 7).withWhich(ServerInvariant.READS_ARE_CURRENT.word()),
                 new RaftEvent.Committed(1, "n2", List.of(ONE), List.of("n2", "n3")),
-                new RaftEvent.AskedRead(2, "n1", "n2", 5),
+                new RaftEvent.RequestedReadIndex(2, "n1", "n2", 5),
                 new RaftEvent.AllowedRead(3, "n2", "n1", 5, 6, true),
                 new RaftEvent.AllowedRead(4, "n2", "n3", 8, 6, false),
                 found(ServerInvariant.READS_ARE_CURRENT)))
         .containsExactly(
-            "PROOF n2 commits entry 7 of term 1 (k = 1), which is on the disks of n2 and n3",
-            "PROOF n1 asks n2 for the read index of its read 5",
-            "PROOF n2 tells n1 that its read 5 has to see entry 6",
-            "PROOF n2 tells n3 that its read 8 has to see entry 6, although no majority has answered a heartbeat sent after that request");
+            "ESSENTIAL n2 commits entry 7 of term 1 (k = 1), which is on the disks of n2 and n3",
+            "ESSENTIAL n1 asks n2 for the read index of its read 5",
+            "ESSENTIAL n2 tells n1 that its read 5 has to see entry 6",
+            "ESSENTIAL n2 tells n3 that its read 8 has to see entry 6, although no majority has answered a heartbeat sent after that request");
   }
 
   @Test
@@ -133,7 +136,7 @@ class RaftStepsTest {
                 new IncarnationEvent.Applied(3, "n1", SAME_LATER, false),
                 new IncarnationEvent.Applied(4, "n2", SAME_LATER, true)))
         .containsExactly(
-            "PROOF n1 applies entry 9 of term 2 (k = 1), which was already applied as entry 7");
+            "ESSENTIAL n1 applies entry 9 of term 2 (k = 1), which was already applied as entry 7");
   }
 
   @Test
@@ -143,7 +146,7 @@ class RaftStepsTest {
                 About.NOTHING,
                 new RaftEvent.Voted(1, "n1", 2, "n2", new LogEnd(1, 7), new LogEnd(1, 6))))
         .containsExactly(
-            "PROOF n1 votes for n2 in term 2, whose log ends with entry 6 of term 1; its own ends with entry 7 of term 1");
+            "ESSENTIAL n1 votes for n2 in term 2, whose log ends with entry 6 of term 1; its own ends with entry 7 of term 1");
   }
 
   @Test
@@ -153,12 +156,12 @@ class RaftStepsTest {
                 About.NOTHING,
                 new IncarnationEvent.SentSnapshot(1, "n1", "n2", 5),
                 new IncarnationEvent.SentSnapshot(2, "n1", "n2", 5),
-                new IncarnationEvent.TookSnapshot(3, "n2", 5, 8),
+                new IncarnationEvent.InstalledSnapshot(3, "n2", 5, 8),
                 new IncarnationEvent.SentSnapshot(4, "n1", "n2", 9),
-                new IncarnationEvent.RefusedSnapshot(5, "n2", 9, 9)))
+                new IncarnationEvent.IgnoredSnapshot(5, "n2", 9, 9)))
         .containsExactly(
             "BACKGROUND n1 sends n2 a snapshot up to entry 5, because it has compacted the entries that the follower needs",
-            "PROOF n2 installs a snapshot up to entry 5, replacing its log, though it had committed entry 8",
+            "ESSENTIAL n2 installs a snapshot up to entry 5, replacing its log, though it had committed entry 8",
             "BACKGROUND n1 sends n2 a snapshot up to entry 9, because it has compacted the entries that the follower needs",
             "BACKGROUND n2 ignores a snapshot up to entry 9, because it has committed entry 9");
   }
@@ -168,14 +171,14 @@ class RaftStepsTest {
     assertThat(
             told(
                 About.NOTHING,
-                new IncarnationEvent.SentPart(1, "n1", "n2", 7, 5, 1, 111),
-                new IncarnationEvent.SentPart(2, "n1", "n2", 7, 5, 1, 111),
-                new IncarnationEvent.WantedPart(3, "n2", "n1", 7, 2),
-                new IncarnationEvent.WantedPart(4, "n2", "n1", 7, 1),
-                new IncarnationEvent.SentPart(5, "n1", "n2", 7, 5, 1, 222)))
+                new IncarnationEvent.SentSnapshotChunk(1, "n1", "n2", 7, 5, 1, 111),
+                new IncarnationEvent.SentSnapshotChunk(2, "n1", "n2", 7, 5, 1, 111),
+                new IncarnationEvent.RequestedSnapshotChunk(3, "n2", "n1", 7, 2),
+                new IncarnationEvent.RequestedSnapshotChunk(4, "n2", "n1", 7, 1),
+                new IncarnationEvent.SentSnapshotChunk(5, "n1", "n2", 7, 5, 1, 222)))
         .containsExactly(
             "BACKGROUND n2 requests the snapshot of n1 from part 1 on, after it had requested part 2",
-            "PROOF n1 resends n2 part 1 of the snapshot up to entry 5, with different contents");
+            "ESSENTIAL n1 resends n2 part 1 of the snapshot up to entry 5, with different contents");
   }
 
   @Test
@@ -184,15 +187,15 @@ class RaftStepsTest {
     assertThat(
             told(
                 About.NOTHING.withWhich(ServerInvariant.SAME_CONTENTS.word()),
-                new IncarnationEvent.Found(1, "n1", 0, List.of(), 1),
-                new NodeEvent.Began(1, "n1", 1, false),
+                new IncarnationEvent.Recovered(1, "n1", 0, List.of(), 1),
+                new NodeEvent.Started(1, "n1", 1, false),
                 new IncarnationEvent.Applied(2, "n1", ONE, false),
-                new IncarnationEvent.Found(3, "n1", 0, List.of(), 1),
-                new NodeEvent.Began(3, "n1", 2, false),
+                new IncarnationEvent.Recovered(3, "n1", 0, List.of(), 1),
+                new NodeEvent.Started(3, "n1", 2, false),
                 new IncarnationEvent.Applied(4, "n1", other, true)))
         .containsExactly(
-            "PROOF n1 restarts after a power loss, and reuses incarnation number 1",
-            "PROOF n1 skips entry 9 of term 2 (k = 2) as a duplicate of entry 7 of term 1 (k = 1), because both have the proposal number n1/1/1");
+            "ESSENTIAL n1 restarts after a power loss, and reuses incarnation number 1",
+            "ESSENTIAL n1 skips entry 9 of term 2 (k = 2) as a duplicate of entry 7 of term 1 (k = 1), because both have the proposal number n1/1/1");
   }
 
   @Test
@@ -208,7 +211,7 @@ class RaftStepsTest {
                 vote,
                 found(ServerInvariant.PRE_VOTE, would, vote)))
         .containsExactly(
-            "PROOF n2 grants n1 a pre-vote for term 2", "PROOF n2 votes for n1 in term 2");
+            "ESSENTIAL n2 grants n1 a pre-vote for term 2", "ESSENTIAL n2 votes for n1 in term 2");
   }
 
   @Test
@@ -227,15 +230,15 @@ class RaftStepsTest {
                 new IncarnationEvent.Synced(7, "n1", List.of("wal-3.log", "wal-4.log")),
                 found(ServerInvariant.PERSISTENT_STATE, vote)))
         .containsExactly(
-            "PROOF n1 votes for n3 in term 2",
-            "PROOF n1 has deleted wal-1.log, the file that held that vote, and continues with later files",
-            "TURN n1 continues in a new file, wal-3.log",
-            "TURN n1 continues in a new file, wal-4.log");
+            "ESSENTIAL n1 votes for n3 in term 2",
+            "ESSENTIAL n1 has deleted wal-1.log, the file that held that vote, and continues with later files",
+            "TURNING_POINT n1 continues in a new file, wal-3.log",
+            "TURNING_POINT n1 continues in a new file, wal-4.log");
   }
 
   @Test
   void showsTheEarlierWaiterForALock() {
-    NodeStory nodes = new NodeStory();
+    NodeEventCollector nodes = new NodeEventCollector();
     List.of(
             new LogEntry(1, 1, "n1/1/1", "lock/9", ""),
             new LogEntry(2, 1, "n1/1/2", "lock/4", ""),
@@ -243,7 +246,7 @@ class RaftStepsTest {
             new LogEntry(4, 1, "n1/1/4", "lease 9", null),
             new LogEntry(5, 1, "n1/1/5", "lock/9", ""))
         .forEach(entry ->
-            nodes.happened(new IncarnationEvent.Applied(entry.index(), "n1", entry, false)));
+            nodes.onEvent(new IncarnationEvent.Applied(entry.index(), "n1", entry, false)));
 
     assertThat(nodes.describeEarlierWaiter("n1", "lock/2", 3, 5))
         .contains(
@@ -258,7 +261,7 @@ class RaftStepsTest {
         new IncarnationEvent.Forwarded(1, "n1", "n2", new LogEntry(0, 1, "n1/1/1", "k", "1"));
     assertThat(told(ObjectAnomaly.ABORTED_READ, About.NOTHING, handed, handed))
         .containsExactly(
-            "PROOF n1 forwards a proposal (k = 1) to n2, which it believes to be the leader");
+            "ESSENTIAL n1 forwards a proposal (k = 1) to n2, which it believes to be the leader");
   }
 
   @Test
@@ -269,11 +272,11 @@ class RaftStepsTest {
                     .withWhich(ServerInvariant.REGULAR_SNAPSHOTS.word())
                     .withNodes("n2")
                     .withEntries(20, 90),
-                new IncarnationEvent.TookSnapshot(1, "n2", 20, 12),
-                new IncarnationEvent.KeptSnapshot(2, "n2", 10)))
+                new IncarnationEvent.InstalledSnapshot(1, "n2", 20, 12),
+                new IncarnationEvent.SavedSnapshot(2, "n2", 10)))
         .last()
         .isEqualTo(
-            "PROOF n2 finishes writing its own snapshot, which it started before it installed the one up to entry 20");
+            "ESSENTIAL n2 finishes writing its own snapshot, which it started before it installed the one up to entry 20");
   }
 
   @Test
@@ -283,7 +286,7 @@ class RaftStepsTest {
         .singleElement()
         .asString()
         .startsWith(
-            "PROOF n1 throws IllegalStateException in showsWhereANodeThrew (RaftStepsTest.java:");
+            "ESSENTIAL n1 throws IllegalStateException in showsWhereANodeThrew (RaftStepsTest.java:");
   }
 
   @Test
@@ -292,21 +295,21 @@ class RaftStepsTest {
         told(
             About.NOTHING,
             new MachineEvent.LostPower(1, "n2", List.of()),
-            new MachineEvent.Struck(2, "n1", "is cut off"),
-            new MachineEvent.LostPower(3, "n1", List.of(new LeftFile("wal-1.log", 9, 20))),
+            new MachineEvent.FaultChanged(2, "n1", "is cut off"),
+            new MachineEvent.LostPower(3, "n1", List.of(new SurvivingFile("wal-1.log", 9, 20))),
             new NodeEvent.Failed(4, "n1", new IllegalStateException("a hole")));
     assertThat(told)
         .hasSize(3)
         .startsWith(
             "BACKGROUND n1 is cut off",
-            "PROOF n1 loses power and its unsynced writes; remaining: wal-1.log with 9 of 20 bytes");
-    assertThat(told.getLast()).startsWith("PROOF n1 restarts and throws ");
+            "ESSENTIAL n1 loses power and its unsynced writes; remaining: wal-1.log with 9 of 20 bytes");
+    assertThat(told.getLast()).startsWith("ESSENTIAL n1 restarts and throws ");
   }
 
   @Test
   void theMessageAtWhichAPromiseIsBroken() {
     NodeEvent heard =
-        new IncarnationEvent.HeardLast(
+        new IncarnationEvent.FailedOnMessage(
             1,
             "n1",
             "n2",
@@ -317,16 +320,17 @@ class RaftStepsTest {
     assertThat(told(About.NOTHING.withWhich(ServerInvariant.CHECK_QUORUM.word()), heard)).isEmpty();
     assertThat(told(About.NOTHING.withWhich(ServerInvariant.VOTES_IF_IT_CAN.word()), heard))
         .containsExactly(
-            "PROOF n1 receives from n2 a request for a pre-vote in term 3, with a log that ends with entry 5 of term 2; it replies with yes as its pre-vote for term 2");
+            "ESSENTIAL n1 receives from n2 a request for a pre-vote in term 3, with a log that ends with entry 5 of term 2; it replies with yes as its pre-vote for term 2");
   }
 
   @Test
   void theMessageAtWhichANodeThrowsAndWhenALateOneWasSent() {
     Object request = new RaftMessage.VoteRequest(3, 5, 2, false);
-    NodeStory nodes = new NodeStory();
-    nodes.happened(new NodeEvent.Sent(1, "n2", "n1", request, 40));
-    nodes.happened(new IncarnationEvent.HeardLast(2_000_000_000, "n1", "n2", request, List.of()));
-    nodes.happened(new NodeEvent.Failed(2_000_000_000, "n1", new IllegalStateException("no")));
+    NodeEventCollector nodes = new NodeEventCollector();
+    nodes.onEvent(new NodeEvent.Sent(1, "n2", "n1", request, 40));
+    nodes.onEvent(
+        new IncarnationEvent.FailedOnMessage(2_000_000_000, "n1", "n2", request, List.of()));
+    nodes.onEvent(new NodeEvent.Failed(2_000_000_000, "n1", new IllegalStateException("no")));
     Finding finding =
         new Finding(Finding.Severity.VIOLATION, "it is so", null, List.of(0), List.of());
 
@@ -346,16 +350,16 @@ class RaftStepsTest {
   @Test
   void actionsThatANodeNeverFinishes() {
     NodeEvent[] events = {
-      new RaftEvent.AskedToLeave(1, "n1"),
-      new RaftEvent.AskedToLeave(2, "n1"),
-      new IncarnationEvent.ProposedEnd(3, "n1", 7)
+      new RaftEvent.SelfRemovalRequested(1, "n1"),
+      new RaftEvent.SelfRemovalRequested(2, "n1"),
+      new IncarnationEvent.ProposedLeaseExpiry(3, "n1", 7)
     };
     assertThat(told(About.NOTHING, events)).isEmpty();
     assertThat(told(About.NOTHING.withWhich(ServerInvariant.TAKES_PROPOSALS.word()), events))
         .containsExactly(
-            "TURN n1 is asked to remove itself, and must transfer its leadership first");
+            "TURNING_POINT n1 is asked to remove itself, and must transfer its leadership first");
     assertThat(told(About.NOTHING.withWhich(ServerInvariant.LEASES_END.word()), events))
-        .containsExactly("TURN n1 proposes to expire lease 7");
+        .containsExactly("TURNING_POINT n1 proposes to expire lease 7");
   }
 
   @Test
@@ -368,8 +372,8 @@ class RaftStepsTest {
                 new RaftEvent.Appended(2, "n2", change),
                 new RaftEvent.Committed(3, "n1", List.of(change), List.of("n1", "n2"))))
         .containsExactly(
-            "TURN n1 appends entry 8 of term 1 (members = n1, n2) to its log",
-            "TURN n1 commits the membership change in entry 8");
+            "TURNING_POINT n1 appends entry 8 of term 1 (members = n1, n2) to its log",
+            "TURNING_POINT n1 commits the membership change in entry 8");
   }
 
   @Test
@@ -377,14 +381,14 @@ class RaftStepsTest {
     assertThat(
             told(
                 About.NOTHING,
-                new NodeEvent.Began(1, "n2", 1, false),
-                new RaftEvent.AskedRead(2, "n2", "n1", 7),
-                new RaftEvent.AskedRead(3, "n2", "n3", 7), // Asked once more.
-                new NodeEvent.Began(4, "n2", 2, false),
-                new RaftEvent.AskedRead(5, "n2", "n1", 7)))
+                new NodeEvent.Started(1, "n2", 1, false),
+                new RaftEvent.RequestedReadIndex(2, "n2", "n1", 7),
+                new RaftEvent.RequestedReadIndex(3, "n2", "n3", 7), // Asked once more.
+                new NodeEvent.Started(4, "n2", 2, false),
+                new RaftEvent.RequestedReadIndex(5, "n2", "n1", 7)))
         .containsExactly(
-            "TURN n2 restarts after a power loss",
-            "PROOF n2 asks n1 for a read index with request number 7, which it also used before its restart");
+            "TURNING_POINT n2 restarts after a power loss",
+            "ESSENTIAL n2 asks n1 for a read index with request number 7, which it also used before its restart");
   }
 
   @Test
@@ -397,7 +401,7 @@ class RaftStepsTest {
     assertThat(told(About.NOTHING, events)).isEmpty();
     assertThat(told(About.NOTHING.withRevisions(6), events))
         .containsExactly(
-            "PROOF n1 applies entry 9 of term 1 (oldest revision = 6) and discards older revisions");
+            "ESSENTIAL n1 applies entry 9 of term 1 (oldest revision = 6) and discards older revisions");
   }
 
   private static LogEntry compaction(long index, String revision) {

@@ -3,7 +3,7 @@ package dev.faultline.harness.story;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.harness.story.ClientSteps.ShownLists;
+import dev.faultline.harness.story.ClientSteps.ListAbbreviator;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class ShownListsTest {
   void showsWhereTwoListsPart() {
     Json one = txn(read(21, 22));
     Json other = txn(read(23, 24, 25, 26, 27, 28));
-    ShownLists lists = new ShownLists(List.of(one, other));
+    ListAbbreviator lists = new ListAbbreviator(List.of(one, other));
     assertThat(lists.text(one)).isEqualTo("[[\"r\",\"k\",[… 18 more,19,20,21,22]]]");
     assertThat(lists.text(other))
         .isEqualTo("[[\"r\",\"k\",[… 18 more,19,20,23,24,25,26,… 2 more]]]");
@@ -34,6 +34,6 @@ class ShownListsTest {
   @Test
   void showsShortListsWhole() {
     Json list = new Json.Array(List.of(Json.of(1), Json.of(2)));
-    assertThat(new ShownLists(List.of(list)).text(list)).isEqualTo("[1,2]");
+    assertThat(new ListAbbreviator(List.of(list)).text(list)).isEqualTo("[1,2]");
   }
 }

@@ -26,7 +26,9 @@ class StallExplainerTest {
             List.of(0),
             List.of());
     return new StallExplainer(new Subject(finding, List.of(), Set.of()), events, END_NANOS)
-        .of(List.of(lastMessages)).stream().map(step -> step.nanos() + " " + step.text()).toList();
+        .explain(List.of(lastMessages)).stream()
+            .map(step -> step.nanos() + " " + step.text())
+            .toList();
   }
 
   private static NodeEvent.Sent said(long nanos, String from, String to, RaftMessage message) {
@@ -38,7 +40,7 @@ class StallExplainerTest {
     RaftMessage heartbeat = new RaftMessage.AppendRequest(3, 45, 3, List.of(), 45, 8);
     assertThat(
             told(
-                List.of(new RaftEvent.Led(5, "n1", 3, List.of())),
+                List.of(new RaftEvent.BecameLeader(5, "n1", 3, List.of())),
                 said(4, "n2", "n3", new RaftMessage.VoteResponse(3, false, true)),
                 said(7, "n1", "n2", heartbeat),
                 said(7, "n1", "n3", heartbeat),
@@ -70,10 +72,10 @@ class StallExplainerTest {
     assertThat(
             told(
                 List.of(
-                    new RaftEvent.HasMembers(1, "n1", 9, "n1, n2 without a vote, n3"),
-                    new RaftEvent.HasMembers(1, "n2", 9, "n1, n2 without a vote, n3"),
-                    new RaftEvent.HasMembers(2, "n1", 12, "n1, n2, n3"),
-                    new RaftEvent.HasMembers(2, "n3", 12, "n1, n2, n3")),
+                    new RaftEvent.MembershipChanged(1, "n1", 9, "n1, n2 without a vote, n3"),
+                    new RaftEvent.MembershipChanged(1, "n2", 9, "n1, n2 without a vote, n3"),
+                    new RaftEvent.MembershipChanged(2, "n1", 12, "n1, n2, n3"),
+                    new RaftEvent.MembershipChanged(2, "n3", 12, "n1, n2, n3")),
                 said(150, "n1", "n3", asks),
                 said(150, "n1", "n2", asks),
                 said(151, "n2", "n1", new RaftMessage.VoteResponse(3, false, true))))

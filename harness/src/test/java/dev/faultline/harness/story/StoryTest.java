@@ -9,7 +9,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.story.Story.StoryStep;
-import dev.faultline.harness.story.Story.StoryStep.Weight;
+import dev.faultline.harness.story.Story.StoryStep.Importance;
 import dev.faultline.harness.system.NodeEvent;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,8 +64,8 @@ class StoryTest {
             new Json.Obj(Map.of()),
             0,
             0);
-    NodeStory nodes = new NodeStory();
-    nodes.happened(new NodeEvent.Ran(0, "n2", "main"));
+    NodeEventCollector nodes = new NodeEventCollector();
+    nodes.onEvent(new NodeEvent.ThreadRan(0, "n2", "main"));
     return Story.of(history, List.of(result), nodes).getFirst().text();
   }
 
@@ -73,10 +73,10 @@ class StoryTest {
   void goesOnBeneathItselfWhateverTheWidth() {
     List<StoryStep> story =
         List.of(
-            new StoryStep(16_000_000, Weight.TURN, "n1 restarts after a power loss"),
+            new StoryStep(16_000_000, Importance.TURNING_POINT, "n1 restarts after a power loss"),
             new StoryStep(
                 663_000_000,
-                Weight.PROOF,
+                Importance.ESSENTIAL,
                 "n1 answers as the leader of term 2, although no majority has confirmed its leadership since the request"));
     assertThat(Story.lines(story, 100))
         .containsExactly(
@@ -95,12 +95,13 @@ class StoryTest {
   void omitsOrphanedFaultEndsAndLimitsRepeats() {
     List<StoryStep> known = new ArrayList<>();
     for (int time = 0; time < 20; time += 4) {
-      known.add(new StoryStep(time, Weight.TURN, "fault: n2 killed"));
-      known.add(new StoryStep(time + 1, Weight.TURN, "n2 restarted", "fault: n2 killed"));
-      known.add(new StoryStep(time + 2, Weight.TURN, "n1 leads"));
-      known.add(new StoryStep(time + 3, Weight.TURN, "n2 leads"));
+      known.add(new StoryStep(time, Importance.TURNING_POINT, "fault: n2 killed"));
+      known.add(
+          new StoryStep(time + 1, Importance.TURNING_POINT, "n2 restarted", "fault: n2 killed"));
+      known.add(new StoryStep(time + 2, Importance.TURNING_POINT, "n1 leads"));
+      known.add(new StoryStep(time + 3, Importance.TURNING_POINT, "n2 leads"));
     }
-    known.addFirst(new StoryStep(0, Weight.BACKGROUND, "n3 resumed", "fault: n3 paused"));
+    known.addFirst(new StoryStep(0, Importance.BACKGROUND, "n3 resumed", "fault: n3 paused"));
 
     assertThat(Story.select(known, Long.MAX_VALUE))
         .extracting(StoryStep::text)

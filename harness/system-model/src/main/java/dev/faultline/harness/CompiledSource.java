@@ -40,43 +40,56 @@ public record CompiledSource(Path directory, String mainClass) {
    * Compiles {@code source}, unless an earlier run has cached its classes.
    *
    * @param classPath the class path to compile against
-   * @param uses a fingerprint of that class path, which must change when its classes do
+   * @param classPathFingerprint a fingerprint of that class path, which must change when its
+   *     classes do
    * @param cache the directory in which to cache the classes, if it is writable
-   * @param more additional compiler options
+   * @param extraOptions additional compiler options
    */
   public static CompiledSource of(
-      Path source, String classPath, String uses, Path cache, List<String> more)
+      Path source,
+      String classPath,
+      String classPathFingerprint,
+      Path cache,
+      List<String> extraOptions)
       throws IOException, DoesNotCompileException {
-    Matcher named = PACKAGE.matcher(Files.readString(source));
-    String inPackage = named.find() ? named.group(1) + "." : "";
-    String simple = source.getFileName().toString().replaceFirst("\\.java$", "");
-    Path kept = cache.resolve(key(source, uses + more));
+    Matcher packageDeclaration = PACKAGE.matcher(Files.readString(source));
+    String packagePrefix = packageDeclaration.find() ? packageDeclaration.group(1) + "." : "";
+    String simpleName = source.getFileName().toString().replaceFirst("\\.java$", "");
+    Path cacheEntry = cache.resolve(cacheKey(source, classPathFingerprint + extraOptions));
     return new CompiledSource(
-        Files.isDirectory(kept) ? kept : compile(source, classPath, kept, more),
-        inPackage + simple);
+        Files.isDirectory(cacheEntry)
+            ? cacheEntry
+            : compile(source, classPath, cacheEntry, extraOptions),
+        packagePrefix + simpleName);
   }
 
   private static Path directoryOf(Path source) {
     return Objects.requireNonNull(source.toAbsolutePath().getParent(), "a file has a directory");
   }
 
-  /** Returns the cache key: a hash of the sources, the Java version and {@code uses}. */
-  private static String key(Path source, String uses) throws IOException {
-    StringBuilder all = new StringBuilder(source.getFileName() + " ").append(Runtime.version());
+  /**
+   * Returns the cache key: a hash of the sources, the Java version and {@code
+   * classPathFingerprint}.
+   */
+  private static String cacheKey(Path source, String classPathFingerprint) throws IOException {
+    StringBuilder keyMaterial =
+        new StringBuilder(source.getFileName() + " ").append(Runtime.version());
     try (Stream<Path> files = Files.list(directoryOf(source))) {
       for (Path file : files.filter(one -> one.toString().endsWith(".java")).sorted().toList()) {
-        all.append(file.getFileName()).append(' ').append(Files.readString(file));
+        keyMaterial.append(file.getFileName()).append(' ').append(Files.readString(file));
       }
     }
-    all.append(uses);
-    return UUID.nameUUIDFromBytes(all.toString().getBytes(StandardCharsets.UTF_8)).toString();
+    keyMaterial.append(classPathFingerprint);
+    return UUID.nameUUIDFromBytes(keyMaterial.toString().getBytes(StandardCharsets.UTF_8))
+        .toString();
   }
 
   /**
-   * Compiles the source and returns the output directory: {@code kept}, or else a temporary
+   * Compiles the source and returns the output directory: {@code cacheEntry}, or else a temporary
    * directory that is deleted when this JVM exits.
    */
-  private static Path compile(Path source, String classPath, Path kept, List<String> more)
+  private static Path compile(
+      Path source, String classPath, Path cacheEntry, List<String> extraOptions)
       throws IOException, DoesNotCompileException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
@@ -85,15 +98,15 @@ public record CompiledSource(Path directory, String mainClass) {
               + System.getProperty("java.home")
               + " has no compiler; set JAVA_HOME to a full JDK, or compile the source yourself");
     }
-    Path work = directoryIn(directoryOf(kept));
+    Path workDirectory = createWorkDirectory(directoryOf(cacheEntry));
     StringWriter diagnostics = new StringWriter();
-    List<String> options = new ArrayList<>(more);
+    List<String> options = new ArrayList<>(extraOptions);
     options.addAll(
         List.of(
             "-proc:none",
             "-nowarn",
             "-d",
-            work.toString(),
+            workDirectory.toString(),
             "-cp",
             classPath,
             "-sourcepath",
@@ -105,16 +118,16 @@ public record CompiledSource(Path directory, String mainClass) {
         throw new DoesNotCompileException(diagnostics.toString());
       }
     } finally {
-      FileTree.deleteOnExit(work); // No effect if the move below succeeds.
+      FileTree.deleteOnExit(workDirectory); // No effect if the move below succeeds.
     }
     try {
-      return Files.move(work, kept, StandardCopyOption.ATOMIC_MOVE);
+      return Files.move(workDirectory, cacheEntry, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException unused) { // Another run cached them first, or the cache is unavailable.
-      return work;
+      return workDirectory;
     }
   }
 
-  private static Path directoryIn(Path cache) throws IOException {
+  private static Path createWorkDirectory(Path cache) throws IOException {
     try {
       return Files.createTempDirectory(Files.createDirectories(cache), ".compiled-");
     } catch (IOException unused) { // The cache is not writable; the next run compiles again.

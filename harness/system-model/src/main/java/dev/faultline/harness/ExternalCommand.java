@@ -53,8 +53,8 @@ public final class ExternalCommand {
   }
 
   /** Creates a command from a program and its arguments. No shell interprets them. */
-  public ExternalCommand(List<String> words, Duration timeout) {
-    this.builder = new ProcessBuilder(words).redirectErrorStream(true);
+  public ExternalCommand(List<String> arguments, Duration timeout) {
+    this.builder = new ProcessBuilder(arguments).redirectErrorStream(true);
     this.timeout = timeout;
   }
 

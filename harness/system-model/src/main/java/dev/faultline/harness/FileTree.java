@@ -25,12 +25,12 @@ public final class FileTree {
   /**
    * Returns Faultline's per-user cache directory, under {@code XDG_CACHE_HOME} or {@code ~/.cache}.
    */
-  public static Path cache() {
-    String named = System.getenv("XDG_CACHE_HOME");
+  public static Path cacheDirectory() {
+    String xdgCacheHome = System.getenv("XDG_CACHE_HOME");
     Path caches =
-        named == null || named.isEmpty()
+        xdgCacheHome == null || xdgCacheHome.isEmpty()
             ? Path.of(System.getProperty("user.home"), ".cache")
-            : Path.of(named);
+            : Path.of(xdgCacheHome);
     return caches.resolve("faultline");
   }
 
@@ -39,16 +39,16 @@ public final class FileTree {
    *
    * @throws IOException if {@code root} is a symbolic link: its target is not ours to erase
    */
-  public static void empty(Path root) throws IOException {
+  public static void deleteContents(Path root) throws IOException {
     if (Files.isSymbolicLink(root)) {
       throw new IOException(
           "refusing to erase %s, which is a symbolic link to %s; keep the data in the directory itself"
               .formatted(root, Files.readSymbolicLink(root)));
     }
     if (Files.isDirectory(root)) {
-      try (Stream<Path> inside = Files.list(root)) {
-        for (Path one : inside.toList()) {
-          delete(one);
+      try (Stream<Path> children = Files.list(root)) {
+        for (Path child : children.toList()) {
+          delete(child);
         }
       }
     }

@@ -18,7 +18,7 @@ import java.util.zip.ZipFile;
  */
 public final class Plugins {
 
-  private static final String OURS = "dev.faultline.";
+  private static final String FAULTLINE_PACKAGE = "dev.faultline.";
 
   private Plugins() {}
 
@@ -29,19 +29,19 @@ public final class Plugins {
    * @throws UserError if a file does not exist or is not a JAR file
    */
   public static URLClassLoader loader(List<Path> jars) {
-    ClassLoader ours = Plugins.class.getClassLoader();
-    List<URL> places = new ArrayList<>();
+    ClassLoader parent = Plugins.class.getClassLoader();
+    List<URL> urls = new ArrayList<>();
     for (Path jar : jars) {
-      places.add(place(jar));
+      urls.add(jarUrl(jar));
     }
-    return new URLClassLoader("plugins", places.toArray(URL[]::new), ours);
+    return new URLClassLoader("plugins", urls.toArray(URL[]::new), parent);
   }
 
   /**
    * Validates a JAR file and returns its URL. A class loader would silently skip an unreadable
    * file, and later report only a missing class.
    */
-  private static URL place(Path jar) {
+  private static URL jarUrl(Path jar) {
     if (!Files.isRegularFile(jar)) {
       throw new UserError("plugin", "JAR file not found: " + jar);
     }
@@ -58,12 +58,12 @@ public final class Plugins {
    * Sets the current thread's context class loader to that of {@code driver}, for libraries that
    * load classes through it.
    */
-  public static void showClassesOf(Object driver) {
+  public static void useClassLoaderOf(Object driver) {
     Thread.currentThread().setContextClassLoader(driver.getClass().getClassLoader());
   }
 
   /** Returns the jar or directory that {@code type} was loaded from. */
-  public static Path placeOf(Class<?> type) {
+  public static Path codeSourceOf(Class<?> type) {
     try {
       return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     } catch (URISyntaxException e) {
@@ -75,44 +75,50 @@ public final class Plugins {
    * Instantiates the class called {@code name} with its public no-argument constructor.
    *
    * @param type the type that the class must implement
-   * @param where the file position or option that names the class, for error messages
+   * @param location the file position or option that names the class, for error messages
    * @param loader a class loader that can load the class, such as one from {@link #loader}
    * @throws UserError if the class does not exist or cannot be instantiated as that type
    */
-  public static <T> T instance(Class<T> type, String name, String where, ClassLoader loader) {
-    return instance(type, name, where, loader, found -> found.getConstructor().newInstance());
+  public static <T> T instance(Class<T> type, String name, String location, ClassLoader loader) {
+    return instance(type, name, location, loader, found -> found.getConstructor().newInstance());
   }
 
   /** Creates an instance of a class. */
   @FunctionalInterface
-  public interface Maker<T> {
-    T make(Class<? extends T> type) throws ReflectiveOperationException;
+  public interface Instantiator<T> {
+    T instantiate(Class<? extends T> type) throws ReflectiveOperationException;
   }
 
-  /** Loads the class called {@code name} and instantiates it with {@code maker}. */
+  /** Loads the class called {@code name} and instantiates it with {@code instantiator}. */
   public static <T> T instance(
-      Class<T> type, String name, String where, ClassLoader loader, Maker<T> maker) {
+      Class<T> type,
+      String name,
+      String location,
+      ClassLoader loader,
+      Instantiator<T> instantiator) {
     try {
       Class<?> found = Class.forName(name, false, loader);
       if (!type.isAssignableFrom(found)) {
-        throw wrong(name, where, "does not implement " + type.getName());
+        throw classError(name, location, "does not implement " + type.getName());
       }
-      return maker.make(found.asSubclass(type));
+      return instantiator.instantiate(found.asSubclass(type));
     } catch (ClassNotFoundException unused) {
-      throw wrong(name, where, "is not on the class path; add its JAR file with --plugin");
+      throw classError(name, location, "is not on the class path; add its JAR file with --plugin");
     } catch (NoSuchMethodException unused) {
-      throw wrong(name, where, "has no public no-argument constructor");
+      throw classError(name, location, "has no public no-argument constructor");
     } catch (InvocationTargetException e) {
-      throw wrong(name, where, "cannot be instantiated: its constructor threw " + e.getCause());
+      throw classError(
+          name, location, "cannot be instantiated: its constructor threw " + e.getCause());
     } catch (ReflectiveOperationException e) {
-      throw wrong(name, where, "cannot be instantiated; it must be public and not abstract: " + e);
+      throw classError(
+          name, location, "cannot be instantiated; it must be public and not abstract: " + e);
     } catch (LinkageError e) { // Compiled for a newer Java, or a supertype is missing.
-      throw wrong(name, where, "cannot be loaded: " + explain(e));
+      throw classError(name, location, "cannot be loaded: " + explain(e));
     }
   }
 
-  private static UserError wrong(String name, String where, String what) {
-    return new UserError(where, "the class " + name + " " + what);
+  private static UserError classError(String name, String location, String problem) {
+    return new UserError(location, "the class " + name + " " + problem);
   }
 
   /**
@@ -127,11 +133,11 @@ public final class Plugins {
           "it was compiled for a newer Java version, but Faultline is running on Java %s; recompile it with --release %s (%s)"
               .formatted(
                   Runtime.version().feature(), Runtime.version().feature(), cause.getMessage());
-      case NoClassDefFoundError unused when !mentionsOurs(cause) ->
+      case NoClassDefFoundError unused when !mentionsFaultline(cause) ->
           "it needs the class "
               + cause.getMessage()
               + ", which was not found; add the JAR file that contains it to --plugin";
-      case LinkageError unused when mentionsOurs(cause) ->
+      case LinkageError unused when mentionsFaultline(cause) ->
           "it was compiled against another version of Faultline and uses an API that this version lacks: "
               + cause.getMessage()
               + "; recompile it against this version, or run the other version";
@@ -140,7 +146,7 @@ public final class Plugins {
     };
   }
 
-  private static boolean mentionsOurs(Throwable cause) {
-    return String.valueOf(cause.getMessage()).replace('/', '.').contains(OURS);
+  private static boolean mentionsFaultline(Throwable cause) {
+    return String.valueOf(cause.getMessage()).replace('/', '.').contains(FAULTLINE_PACKAGE);
   }
 }

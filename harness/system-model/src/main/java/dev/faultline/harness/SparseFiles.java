@@ -101,18 +101,18 @@ public final class SparseFiles {
   /** Returns the parts of a file that may contain data: all of it, if holes cannot be detected. */
   private static List<Extent> extents(Path file) throws IOException {
     long size = Files.size(file);
-    List<Extent> whole = List.of(new Extent(0, size));
+    List<Extent> entireFile = List.of(new Extent(0, size));
     if (size < MIN_SEEK_BYTES || !Platform.isLinux() || !Platform.is64Bit()) {
-      return whole;
+      return entireFile;
     }
     int fd;
     try {
       fd = LibC.INSTANCE.open(file.toString(), O_RDONLY | O_CLOEXEC);
     } catch (LinkageError unused) {
-      return whole; // JNA cannot load its native library, as on a noexec file system.
+      return entireFile; // JNA cannot load its native library, as on a noexec file system.
     }
     if (fd < 0) {
-      return whole;
+      return entireFile;
     }
     List<Extent> found = new ArrayList<>();
     try {
@@ -123,7 +123,7 @@ public final class SparseFiles {
       }
       return found;
     } catch (LastErrorException e) {
-      return e.getErrorCode() == ENXIO ? found : whole; // ENXIO means that no data follows.
+      return e.getErrorCode() == ENXIO ? found : entireFile; // ENXIO means that no data follows.
     } finally {
       LibC.INSTANCE.close(fd);
     }

@@ -87,19 +87,19 @@ public final class TextFile {
    * Returns an error message for a missing {@code file}, which suggests a similarly named file in
    * the same directory.
    */
-  public static String missing(Path file) {
-    List<String> beside = new ArrayList<>();
+  public static String notFoundMessage(Path file) {
+    List<String> siblings = new ArrayList<>();
     Path directory = file.toAbsolutePath().getParent();
     if (directory != null && Files.isDirectory(directory)) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-        entries.forEach(entry -> beside.add(String.valueOf(entry.getFileName())));
+        entries.forEach(entry -> siblings.add(String.valueOf(entry.getFileName())));
       } catch (IOException | DirectoryIteratorException unused) {
         // Make no suggestion if the directory is unreadable.
       }
     }
     return "there is no file "
         + file
-        + NearestName.hint(String.valueOf(file.getFileName()), beside);
+        + NearestName.hint(String.valueOf(file.getFileName()), siblings);
   }
 
   private static boolean isUtf16(ByteBuffer bytes) {

@@ -8,35 +8,35 @@ public class UserError extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  private final String where;
-  private final String what;
+  private final String location;
+  private final String problem;
 
   /**
-   * Creates an error from its location {@code where} (an option, or a file with line and column)
-   * and the problem {@code what}.
+   * Creates an error from its location {@code location} (an option, or a file with line and column)
+   * and the problem {@code problem}.
    */
-  public UserError(String where, String what) {
-    super(where + ": " + what);
-    this.where = where;
-    this.what = what;
+  public UserError(String location, String problem) {
+    super(location + ": " + problem);
+    this.location = location;
+    this.problem = problem;
   }
 
   /** Creates an error for a prerequisite of a system that this machine lacks. */
   public UserError(EnvironmentException missing) {
     super(missing.getMessage(), missing);
-    this.where = "";
-    this.what = String.valueOf(missing.getMessage());
+    this.location = "";
+    this.problem = String.valueOf(missing.getMessage());
   }
 
   /**
    * Returns the error's location: an option, or a file with line and column. Empty if it has none.
    */
-  public String where() {
-    return where;
+  public String location() {
+    return location;
   }
 
   /** Returns the description of the problem. */
-  public String what() {
-    return what;
+  public String problem() {
+    return problem;
   }
 }

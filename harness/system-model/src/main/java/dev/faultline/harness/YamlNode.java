@@ -17,28 +17,28 @@ import java.util.function.Function;
 public sealed interface YamlNode {
 
   /** Returns the file, line and column at which this node starts. */
-  String where();
+  String location();
 
-  /** Returns an error with the message {@code what} at this node's position. */
-  default UserError wrong(String what) {
-    return new UserError(where(), what);
+  /** Returns an error with the message {@code message} at this node's position. */
+  default UserError error(String message) {
+    return new UserError(location(), message);
   }
 
   /**
    * Returns this node as a mapping.
    *
-   * @param what a description of the node, for error messages
+   * @param description a description of the node, for error messages
    * @param keys the allowed keys; an empty list allows any key
    * @throws UserError if this node is not a mapping, or has a key that is not allowed
    */
-  default Mapping mapping(String what, List<String> keys) {
+  default Mapping mapping(String description, List<String> keys) {
     if (!(this instanceof Mapping map)) {
-      throw wrong(what + " must be a mapping of 'key: value' pairs");
+      throw error(description + " must be a mapping of 'key: value' pairs");
     }
     for (Map.Entry<String, Entry> entry : map.entries().entrySet()) {
       if (!keys.isEmpty() && !keys.contains(entry.getKey())) {
         throw new UserError(
-            entry.getValue().where(),
+            entry.getValue().location(),
             "unknown key '" + entry.getKey() + "'" + NearestName.hint(entry.getKey(), keys));
       }
     }
@@ -46,30 +46,30 @@ public sealed interface YamlNode {
   }
 
   /** A scalar, as it was written. A null or missing value is the empty string. */
-  record Text(String where, String value) implements YamlNode {
+  record Text(String location, String value) implements YamlNode {
 
     /**
-     * Returns the element of {@code among} whose name, given by {@code word}, equals this value.
+     * Returns the element of {@code choices} whose name, given by {@code label}, equals this value.
      */
-    public <T> T choice(Collection<T> among, Function<T, String> word) {
-      return among.stream()
-          .filter(one -> word.apply(one).equals(value))
+    public <T> T choice(Collection<T> choices, Function<T, String> label) {
+      return choices.stream()
+          .filter(one -> label.apply(one).equals(value))
           .findFirst()
-          .orElseThrow(() -> wrong(notIn(among.stream().map(word).toList())));
+          .orElseThrow(() -> error(invalidChoiceMessage(choices.stream().map(label).toList())));
     }
 
-    /** Returns an error message that says this value is not one of {@code words}. */
-    public String notIn(List<String> words) {
+    /** Returns an error message that says this value is not one of {@code choices}. */
+    public String invalidChoiceMessage(List<String> choices) {
       return "'%s' is not one of %s%s"
-          .formatted(value, String.join(", ", words), NearestName.hint(value, words));
+          .formatted(value, String.join(", ", choices), NearestName.hint(value, choices));
     }
   }
 
   /** A list. */
-  record Items(String where, List<YamlNode> items) implements YamlNode {}
+  record Items(String location, List<YamlNode> items) implements YamlNode {}
 
   /** A mapping, with its entries in file order. */
-  record Mapping(String where, Map<String, Entry> entries) implements YamlNode {
+  record Mapping(String location, Map<String, Entry> entries) implements YamlNode {
 
     /** Returns the value of {@code key}, of any type. */
     public Optional<YamlNode> value(String key) {
@@ -81,15 +81,15 @@ public sealed interface YamlNode {
       Optional<YamlNode> value = value(key);
       return value.isEmpty()
           ? Optional.empty()
-          : Optional.of(plain(key, value.get())).filter(text -> !text.value().isBlank());
+          : Optional.of(requireScalar(key, value.get())).filter(text -> !text.value().isBlank());
     }
 
     /**
-     * Returns the scalar value of {@code key}, or throws an error that includes {@code why} if it
+     * Returns the scalar value of {@code key}, or throws an error that includes {@code hint} if it
      * is missing.
      */
-    public Text required(String key, String why) {
-      return text(key).orElseThrow(() -> wrong("'" + key + "' is missing: " + why));
+    public Text required(String key, String hint) {
+      return text(key).orElseThrow(() -> error("'" + key + "' is missing: " + hint));
     }
 
     /** Returns the list of scalars under {@code key}. A single scalar counts as a list of one. */
@@ -97,14 +97,14 @@ public sealed interface YamlNode {
       if (!(value(key).orElse(null) instanceof Items(String unused, List<YamlNode> items))) {
         return text(key).stream().toList();
       }
-      return items.stream().map(item -> plain(key, item)).toList();
+      return items.stream().map(item -> requireScalar(key, item)).toList();
     }
 
     /** Returns every key with its scalar value, which may be empty. */
     public Map<String, Text> texts() {
       Map<String, Text> texts = new LinkedHashMap<>();
       for (Map.Entry<String, Entry> entry : entries.entrySet()) {
-        texts.put(entry.getKey(), plain(entry.getKey(), entry.getValue().value()));
+        texts.put(entry.getKey(), requireScalar(entry.getKey(), entry.getValue().value()));
       }
       return texts;
     }
@@ -113,15 +113,15 @@ public sealed interface YamlNode {
      * Returns the mapping under {@code key}, or an empty mapping if there is none. Unless {@code
      * keys} is empty, only those keys are allowed.
      */
-    public Mapping within(String key, List<String> keys) {
-      return value(key).orElse(new Mapping(where, Map.of())).mapping("'" + key + "'", keys);
+    public Mapping childMapping(String key, List<String> keys) {
+      return value(key).orElse(new Mapping(location, Map.of())).mapping("'" + key + "'", keys);
     }
 
-    private static Text plain(String key, YamlNode value) {
+    private static Text requireScalar(String key, YamlNode value) {
       if (value instanceof Text text) {
         return text;
       }
-      throw value.wrong(
+      throw value.error(
           "'%s' must be a single value here%s"
               .formatted(
                   key,
@@ -134,12 +134,12 @@ public sealed interface YamlNode {
   /**
    * The value of one key in a mapping.
    *
-   * @param where the position of the key
+   * @param location the position of the key
    */
-  record Entry(String where, YamlNode value, Style style) {
+  record Entry(String location, YamlNode value, Style style) {
 
-    public Entry(String where, YamlNode value) {
-      this(where, value, Style.OTHER);
+    public Entry(String location, YamlNode value) {
+      this(location, value, Style.OTHER);
     }
   }
 

@@ -28,14 +28,14 @@ import tools.jackson.dataformat.yaml.YAMLParser;
 final class YamlReader {
 
   /** YAML's spellings of null, which the parser returns as plain strings. */
-  private static final List<String> NOTHING = List.of("~", "null", "Null", "NULL");
+  private static final List<String> NULL_LITERALS = List.of("~", "null", "Null", "NULL");
 
   /** A pattern template for a whole value enclosed in typographic quotes. */
   private static final String QUOTED =
       "(?m)((?:^|[:\\[{,-]) *)[%1$s]([^%1$s\"'\n]*)[%1$s]( *(?:$|[,\\]}]| #))";
 
-  private static final Pattern PLACE_IN_MESSAGE = Pattern.compile("line (\\d+), column (\\d+)");
-  private static final Pattern INDENTED_BY_BLANKS = Pattern.compile("(?m)^\t* ");
+  private static final Pattern POSITION_IN_MESSAGE = Pattern.compile("line (\\d+), column (\\d+)");
+  private static final Pattern INDENTED_WITH_SPACES = Pattern.compile("(?m)^\t* ");
   private static final Pattern INDENTING_TAB = Pattern.compile("(?m)(?<=^|\\G)\t");
 
   private static final Pattern ANCHOR = Pattern.compile("&([^\\s,\\[\\]{}]+)");
@@ -76,8 +76,8 @@ final class YamlReader {
     this.yaml = yaml;
   }
 
-  static YamlNode parse(Path file, String written) {
-    String text = withoutTracesOfPasting(written);
+  static YamlNode parse(Path file, String source) {
+    String text = stripPasteArtifacts(source);
     try (JsonParser yaml = new YAMLFactory().createParser(ObjectReadContext.empty(), text)) {
       if (yaml.nextToken() == null) {
         return new Mapping(file + ":1:1", Map.of());
@@ -86,55 +86,58 @@ final class YamlReader {
       YamlNode content = reader.value();
       if (yaml.nextToken() != null) {
         throw new UserError(
-            reader.where(),
+            reader.location(),
             "a second YAML document starts here; a file can contain only one scenario, campaign or system");
       }
       return content;
     } catch (JacksonException e) {
-      throw mistake(file, e);
+      throw translateError(file, e);
     }
   }
 
   /**
    * Translates a parser error, which describes the parser's state, into advice on what to change.
    */
-  private static UserError mistake(Path file, JacksonException e) {
+  private static UserError translateError(Path file, JacksonException e) {
     String message = e.getOriginalMessage();
-    List<String> places =
-        PLACE_IN_MESSAGE
+    List<String> positions =
+        POSITION_IN_MESSAGE
             .matcher(message)
             .results()
-            .map(place -> file + ":" + place.group(1) + ":" + place.group(2))
+            .map(position -> file + ":" + position.group(1) + ":" + position.group(2))
             .toList();
-    String begun = places.isEmpty() ? where(file, e.getLocation()) : places.getFirst();
-    String gaveUp = places.isEmpty() ? begun : places.getLast();
+    String contextLocation =
+        positions.isEmpty() ? location(file, e.getLocation()) : positions.getFirst();
+    String problemLocation = positions.isEmpty() ? contextLocation : positions.getLast();
     if (message.contains("(TAB)")) {
-      return noYaml(gaveUp, "this line is indented with a tab; use spaces");
+      return syntaxError(problemLocation, "this line is indented with a tab; use spaces");
     }
     if (message.contains("cannot start any token")) {
-      return noYaml(gaveUp, "a value that starts with this character needs quotes");
+      return syntaxError(problemLocation, "a value that starts with this character needs quotes");
     }
     if (message.startsWith("mapping values")) {
-      return noYaml(
-          gaveUp,
+      return syntaxError(
+          problemLocation,
           "unexpected ':'; put quotes around the value, or check the indentation of this line");
     }
     if (message.contains("quoted scalar")) {
-      return noYaml(begun, "this quote is never closed");
+      return syntaxError(contextLocation, "this quote is never closed");
     }
     if (message.startsWith("while parsing a flow")) {
-      return noYaml(begun, "this bracket is never closed, or a comma is missing after it");
+      return syntaxError(
+          contextLocation, "this bracket is never closed, or a comma is missing after it");
     }
     if (message.contains("expected ':'")) {
-      return noYaml(begun, "a ':' is missing after this key");
+      return syntaxError(contextLocation, "a ':' is missing after this key");
     }
     return message.contains("expected <block end>")
-        ? noYaml(gaveUp, "unexpected text; check the indentation and the quotes of this line")
-        : noYaml(gaveUp, message.lines().findFirst().orElse("?"));
+        ? syntaxError(
+            problemLocation, "unexpected text; check the indentation and the quotes of this line")
+        : syntaxError(problemLocation, message.lines().findFirst().orElse("?"));
   }
 
-  private static UserError noYaml(String where, String why) {
-    return new UserError(where, "invalid YAML: " + why);
+  private static UserError syntaxError(String location, String reason) {
+    return new UserError(location, "invalid YAML: " + reason);
   }
 
   /**
@@ -142,7 +145,7 @@ final class YamlReader {
    * code fence, normalizes Unicode spaces, and replaces typographic quotes around values. Line
    * numbers are preserved.
    */
-  private static String withoutTracesOfPasting(String text) {
+  private static String stripPasteArtifacts(String text) {
     String plain =
         text.replaceAll("\\p{Zs}", " ")
             .replaceAll("[\u200b\u2060\ufeff]", "")
@@ -152,30 +155,30 @@ final class YamlReader {
             .replaceAll(QUOTED.formatted("\u2018\u2019\u201a"), "$1'$2'$3");
     // YAML forbids indenting with tabs, but they are unambiguous if no line is indented with
     // spaces.
-    return INDENTED_BY_BLANKS.matcher(plain).find()
+    return INDENTED_WITH_SPACES.matcher(plain).find()
         ? plain
         : INDENTING_TAB.matcher(plain).replaceAll("  ");
   }
 
   private YamlNode value() {
     if (yaml.isCurrentAlias()) {
-      Anchored named = anchors.get(yaml.getString());
-      if (named == null) {
+      Anchored anchored = anchors.get(yaml.getString());
+      if (anchored == null) {
         throw new UserError(
-            where(),
+            location(),
             "undefined or recursive alias; define the anchor '&"
                 + yaml.getString()
                 + "' before this value");
       }
-      count(depth + named.depth(), named.values(), named.characters());
-      return named.node();
+      addExpandedSize(depth + anchored.depth(), anchored.values(), anchored.characters());
+      return anchored.node();
     }
     @Nullable String anchor = anchor();
     int deepestBefore = deepest;
     long valuesBefore = values;
     long charactersBefore = characters;
     deepest = 0;
-    count(++depth, 1, yaml.currentToken().isScalarValue() ? yaml.getStringLength() : 0);
+    addExpandedSize(++depth, 1, yaml.currentToken().isScalarValue() ? yaml.getStringLength() : 0);
     YamlNode value = plainValue();
     depth--;
     if (anchor != null) {
@@ -189,17 +192,17 @@ final class YamlReader {
   }
 
   /** Adds to the size of the expanded document, and rejects it if it exceeds a limit. */
-  private void count(int depthReached, long moreValues, long moreCharacters) {
+  private void addExpandedSize(int depthReached, long moreValues, long moreCharacters) {
     deepest = Math.max(deepest, depthReached);
     values += moreValues;
     characters += moreCharacters;
     if (deepest > MAX_DEPTH) {
       throw new UserError(
-          where(), "values are nested deeper than the limit of " + MAX_DEPTH + " levels");
+          location(), "values are nested deeper than the limit of " + MAX_DEPTH + " levels");
     }
     if (values > MAX_VALUES || characters > MAX_CHARACTERS) {
       throw new UserError(
-          where(),
+          location(),
           String.format(
               Locale.ROOT,
               "with its aliases expanded, the file exceeds the limit of %,d values or %,d characters",
@@ -217,53 +220,56 @@ final class YamlReader {
     if (objectId != null) {
       return objectId;
     }
-    Matcher written =
+    Matcher matcher =
         ANCHOR.matcher(text).region(offset(yaml.currentTokenLocation()), text.length());
-    return written.lookingAt() ? written.group(1) : null;
+    return matcher.lookingAt() ? matcher.group(1) : null;
   }
 
   private YamlNode plainValue() {
-    String where = where();
+    String location = location();
     return switch (yaml.currentToken()) {
-      case START_OBJECT -> mapping(where);
-      case START_ARRAY -> items(where);
-      case VALUE_NULL -> new Text(where, "");
+      case START_OBJECT -> mapping(location);
+      case START_ARRAY -> items(location);
+      case VALUE_NULL -> new Text(location, "");
       default -> {
         String value = yaml.getString();
-        boolean nothing =
-            NOTHING.contains(value) && text.startsWith(value, offset(yaml.currentTokenLocation()));
-        yield new Text(where, nothing ? "" : value);
+        boolean isNull =
+            NULL_LITERALS.contains(value)
+                && text.startsWith(value, offset(yaml.currentTokenLocation()));
+        yield new Text(location, isNull ? "" : value);
       }
     };
   }
 
-  private static int offset(TokenStreamLocation place) {
-    return Math.toIntExact(Math.max(0, place.getCharOffset()));
+  private static int offset(TokenStreamLocation position) {
+    return Math.toIntExact(Math.max(0, position.getCharOffset()));
   }
 
-  private YamlNode mapping(String where) {
+  private YamlNode mapping(String location) {
     Map<String, Entry> entries = new LinkedHashMap<>();
     List<Mapping> merged = new ArrayList<>();
     while (yaml.nextToken() == JsonToken.PROPERTY_NAME) {
-      String place = where();
+      String keyLocation = location();
       String key = yaml.currentName();
       yaml.nextToken();
       YamlNode.Style style = style();
       YamlNode value = value();
       if (key.equals(MERGE)) {
         merged.addAll(mappings(value));
-      } else if (entries.put(key, new Entry(place, value, style)) != null) {
-        throw new UserError(place, "duplicate key '" + key + "'; remove one of them");
+      } else if (entries.put(key, new Entry(keyLocation, value, style)) != null) {
+        throw new UserError(keyLocation, "duplicate key '" + key + "'; remove one of them");
       }
     }
     merged.forEach(other ->
-        other.entries().forEach((key, entry) -> entries.merge(key, entry, YamlReader::overMerged)));
-    return new Mapping(where, entries);
+        other
+            .entries()
+            .forEach((key, entry) -> entries.merge(key, entry, YamlReader::resolveMergeConflict)));
+    return new Mapping(location, entries);
   }
 
   /** As in Docker Compose, {@code !reset} removes a key before {@code <<} supplies missing ones. */
-  private static Entry overMerged(Entry own, Entry merged) {
-    return own.style() == YamlNode.Style.RESET ? merged : own;
+  private static Entry resolveMergeConflict(Entry explicit, Entry merged) {
+    return explicit.style() == YamlNode.Style.RESET ? merged : explicit;
   }
 
   /** Returns the style of the current value. */
@@ -291,36 +297,36 @@ final class YamlReader {
     if (!text.startsWith(value, offset(start))) {
       return YamlNode.Style.OTHER;
     }
-    return NOTHING.contains(value) ? YamlNode.Style.NULL : YamlNode.Style.PLAIN;
+    return NULL_LITERALS.contains(value) ? YamlNode.Style.NULL : YamlNode.Style.PLAIN;
   }
 
   /** Returns the mappings that a merge key refers to, in order of precedence. */
   private static List<Mapping> mappings(YamlNode merged) {
     List<Mapping> mappings = new ArrayList<>();
-    for (YamlNode each : merged instanceof Items several ? several.items() : List.of(merged)) {
+    for (YamlNode each : merged instanceof Items list ? list.items() : List.of(merged)) {
       if (!(each instanceof Mapping mapping)) {
-        throw each.wrong("'<<' requires an alias of a mapping, or a list of such aliases");
+        throw each.error("'<<' requires an alias of a mapping, or a list of such aliases");
       }
       mappings.add(mapping);
     }
     return mappings;
   }
 
-  private YamlNode items(String where) {
+  private YamlNode items(String location) {
     List<YamlNode> items = new ArrayList<>();
     while (yaml.nextToken() != JsonToken.END_ARRAY) {
       items.add(value());
     }
-    return new Items(where, items);
+    return new Items(location, items);
   }
 
-  private String where() {
-    return where(file, yaml.currentTokenLocation());
+  private String location() {
+    return location(file, yaml.currentTokenLocation());
   }
 
-  private static String where(Path file, @Nullable TokenStreamLocation place) {
-    return place == null
+  private static String location(Path file, @Nullable TokenStreamLocation position) {
+    return position == null
         ? file.toString()
-        : file + ":" + place.getLineNr() + ":" + place.getColumnNr();
+        : file + ":" + position.getLineNr() + ":" + position.getColumnNr();
   }
 }

@@ -35,8 +35,9 @@ class FileTreeTest {
       throws IOException {
     Path precious = Files.createFile(outside.resolve("precious"));
     Path link = Files.createSymbolicLink(data.resolve("wal"), outside);
-    assertThatThrownBy(() -> FileTree.empty(link)).hasMessageContaining("is a symbolic link");
-    FileTree.empty(data);
+    assertThatThrownBy(() -> FileTree.deleteContents(link))
+        .hasMessageContaining("is a symbolic link");
+    FileTree.deleteContents(data);
     assertThat(data).isEmptyDirectory();
     assertThat(precious).exists();
   }

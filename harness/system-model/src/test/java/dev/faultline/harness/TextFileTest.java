@@ -36,9 +36,10 @@ class TextFileTest {
   void aMistypedNameIsAnsweredWithTheFileThatIsThere() throws IOException {
     Files.createFile(directory.resolve("store.yaml"));
     Path mistyped = directory.resolve("stroe.yaml");
-    assertThat(TextFile.missing(mistyped))
+    assertThat(TextFile.notFoundMessage(mistyped))
         .isEqualTo("there is no file " + mistyped + "; did you mean 'store.yaml'?");
-    assertThat(TextFile.missing(directory.resolve("another/place.yaml"))).endsWith("place.yaml");
+    assertThat(TextFile.notFoundMessage(directory.resolve("another/place.yaml")))
+        .endsWith("place.yaml");
   }
 
   @Test

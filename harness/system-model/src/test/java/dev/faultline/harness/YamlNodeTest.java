@@ -81,7 +81,7 @@ class YamlNodeTest {
   }
 
   private static String text(YamlNode.Mapping read, String mapping, String key) {
-    return read.within(mapping, List.of()).text(key).orElseThrow().value();
+    return read.childMapping(mapping, List.of()).text(key).orElseThrow().value();
   }
 
   private YamlNode.Mapping read(String text) throws IOException {

@@ -30,16 +30,16 @@ public record ActiveFault(
   }
 
   /**
-   * Returns a copy with only the targets {@code hit}, for a fault that failed to affect some of
-   * them.
+   * Returns a copy with only the targets {@code newTargets}, for a fault that failed to affect some
+   * of them.
    */
-  public ActiveFault hitting(List<String> hit) {
-    return new ActiveFault(id, fault, hit, links, mayCrashTargets);
+  public ActiveFault withTargets(List<String> newTargets) {
+    return new ActiveFault(id, fault, newTargets, links, mayCrashTargets);
   }
 
   /** Returns a copy that records whether the fault may make its targets exit. */
-  public ActiveFault mayCrashTargets(boolean may) {
-    return new ActiveFault(id, fault, targets, links, may);
+  public ActiveFault mayCrashTargets(boolean mayCrash) {
+    return new ActiveFault(id, fault, targets, links, mayCrash);
   }
 
   /** Returns the condition in which this fault keeps its targets. */
@@ -54,19 +54,19 @@ public record ActiveFault(
   }
 
   public List<String> disconnected() {
-    return hitBy(StandardFault.DISCONNECT);
+    return targetsIfKind(StandardFault.DISCONNECT);
   }
 
-  public List<String> withClockFaults() {
-    return hitBy(StandardFault.CLOCK);
+  public List<String> clockFaultNodes() {
+    return targetsIfKind(StandardFault.CLOCK);
   }
 
   /** Returns the nodes whose disks this fault affects. */
-  public List<String> withDiskFaults() {
-    return hitBy(StandardFault.DISK);
+  public List<String> diskFaultNodes() {
+    return targetsIfKind(StandardFault.DISK);
   }
 
-  private List<String> hitBy(FaultKind kind) {
+  private List<String> targetsIfKind(FaultKind kind) {
     return fault.kind().equals(kind) ? targets : List.of();
   }
 

@@ -69,21 +69,25 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
   }
 
   public NodeCondition condition(String node) {
-    return on(node)
+    return faultsOn(node)
         .map(ActiveFault::condition)
         .max(Comparator.naturalOrder())
         .orElse(NodeCondition.RUNNING);
   }
 
   public ClockState clock(String node) {
-    return on(node).map(fault -> fault.fault().clock()).reduce(ClockState.RIGHT, ClockState::and);
+    return faultsOn(node)
+        .map(fault -> fault.fault().clock())
+        .reduce(ClockState.NORMAL, ClockState::and);
   }
 
   public DiskState disk(String node) {
-    return on(node).map(fault -> fault.fault().disk()).reduce(DiskState.GOOD, DiskState::and);
+    return faultsOn(node)
+        .map(fault -> fault.fault().disk())
+        .reduce(DiskState.HEALTHY, DiskState::and);
   }
 
-  private Stream<ActiveFault> on(String node) {
+  private Stream<ActiveFault> faultsOn(String node) {
     return byId.values().stream().filter(fault -> fault.targets().contains(node));
   }
 
@@ -94,12 +98,12 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
 
   /** Returns whether an active fault may have made {@code node} exit. */
   public boolean mayHaveCrashed(String node) {
-    return on(node).anyMatch(ActiveFault::mayCrashTargets);
+    return faultsOn(node).anyMatch(ActiveFault::mayCrashTargets);
   }
 
   /** Returns whether {@code node} has been asked to shut down for an upgrade. */
   public boolean isShuttingDown(String node) {
-    return on(node)
+    return faultsOn(node)
         .anyMatch(
             fault -> fault.mayCrashTargets() && fault.fault().kind() == StandardFault.UPGRADE);
   }
@@ -117,10 +121,10 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
    * Returns whether {@code node} is expected to respond: it should be running and connected, with a
    * disk that returns no errors.
    */
-  public boolean answers(String node) {
+  public boolean shouldRespond(String node) {
     return condition(node) == NodeCondition.RUNNING
         && !mayHaveCrashed(node)
         && !disconnected(node)
-        && !disk(node).refuses();
+        && !disk(node).returnsErrors();
   }
 }

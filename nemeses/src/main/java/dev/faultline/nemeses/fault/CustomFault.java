@@ -13,24 +13,24 @@ import java.util.regex.Pattern;
  * so it can be read without the fault's implementation. The behavior is defined by the cluster that
  * {@linkplain OfferedFault offers} it.
  */
-public record CustomFault(String word) implements FaultKind {
+public record CustomFault(String label) implements FaultKind {
 
   /** Lowercase letters, digits and dashes, or a conventional fully qualified class name. */
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]*|(\\w+\\.)+[A-Z][\\w$]*");
 
   /**
-   * Returns whether {@code word} is a valid name for a custom fault, which excludes the {@linkplain
-   * StandardFault#isReserved reserved} names.
+   * Returns whether {@code label} is a valid name for a custom fault, which excludes the
+   * {@linkplain StandardFault#isReserved reserved} names.
    */
-  public static boolean isName(String word) {
-    return NAME.matcher(word).matches()
+  public static boolean isValidName(String label) {
+    return NAME.matcher(label).matches()
         && Arrays.stream(StandardFault.values())
-            .noneMatch(ours -> ours.isReserved() && ours.word().equals(word));
+            .noneMatch(builtIn -> builtIn.isReserved() && builtIn.label().equals(label));
   }
 
   /** Returns whether this fault is named by its implementing class. */
-  public boolean isClass() {
-    return word.contains(".");
+  public boolean isClassName() {
+    return label.contains(".");
   }
 
   @Override
@@ -39,7 +39,7 @@ public record CustomFault(String word) implements FaultKind {
   }
 
   @Override
-  public Set<Capability> needs(Variant variant, int nodes) {
+  public Set<Capability> requiredCapabilities(Variant variant, int nodes) {
     return variant.needsLeader() ? EnumSet.of(Capability.LEADER) : EnumSet.noneOf(Capability.class);
   }
 

@@ -70,18 +70,18 @@ public record Fault(FaultAction action, Variant variant, List<String> nodes, Str
    */
   public String name() {
     return variant == Variant.Target.ALL && !target.isEmpty()
-        ? kind().word() + ":" + target
+        ? kind().label() + ":" + target
         : spec().toString();
   }
 
   /** Returns the state of the disks that this fault affects. */
   public DiskState disk() {
-    return action instanceof DegradeDisk disk ? disk.state() : DiskState.GOOD;
+    return action instanceof DegradeDisk disk ? disk.state() : DiskState.HEALTHY;
   }
 
   /** Returns the state of the clocks that this fault affects. */
   public ClockState clock() {
-    return action instanceof SkewClock skew ? skew.clock() : ClockState.RIGHT;
+    return action instanceof SkewClock skew ? skew.clock() : ClockState.NORMAL;
   }
 
   /**
@@ -99,13 +99,13 @@ public record Fault(FaultAction action, Variant variant, List<String> nodes, Str
     FaultScope scope = FaultScope.of(spec(), roles);
     List<String> targets = variant.choice().resolve(nodes, scope.nodes(), leader);
     Map<Link, LinkState> links = new LinkedHashMap<>();
-    touches(scope, targets).forEach(link -> links.put(link, action.linkState()));
+    affectedLinks(scope, targets).forEach(link -> links.put(link, action.linkState()));
     return new ActiveFault(id, this, targets, links, false);
   }
 
-  private List<Link> touches(FaultScope scope, List<String> targets) {
+  private List<Link> affectedLinks(FaultScope scope, List<String> targets) {
     if (variant instanceof PartitionShape shape) {
-      return shape.touches(scope.nodes(), targets).stream()
+      return shape.affectedLinks(scope.nodes(), targets).stream()
           .filter(scope.roles()::canAffect)
           .toList();
     }

@@ -1,6 +1,6 @@
 package dev.faultline.nemeses.fault;
 
-import static dev.faultline.nemeses.fault.FaultChecks.positive;
+import static dev.faultline.nemeses.fault.FaultChecks.requirePositive;
 
 import dev.faultline.nemeses.CallFault;
 import dev.faultline.nemeses.ClockState;
@@ -58,7 +58,8 @@ public sealed interface FaultAction {
   static FaultAction of(FaultKind kind, Variant variant) {
     return switch (kind) {
       case StandardFault.PARTITION ->
-          new Partition(variant instanceof PartitionShape shape ? shape.state() : LinkState.CUT);
+          new Partition(
+              variant instanceof PartitionShape shape ? shape.linkState() : LinkState.CUT);
       case StandardFault.KILL -> new Halt(kind, NodeCondition.DOWN);
       case StandardFault.PAUSE -> new Halt(kind, NodeCondition.PAUSED);
       case StandardFault.MEMBER -> new Halt(kind, NodeCondition.ABSENT);
@@ -80,7 +81,7 @@ public sealed interface FaultAction {
           StandardFault.FAILED_CALL,
           StandardFault.SLOW_CALL,
           StandardFault.CALL_CRASH ->
-          throw new PlanException(kind.word() + " needs parameters", "Give them in a plan.");
+          throw new PlanException(kind.label() + " needs parameters", "Give them in a plan.");
     };
   }
 
@@ -114,7 +115,7 @@ public sealed interface FaultAction {
 
     @Override
     public Symptom symptom() {
-      return new Symptom.Absence();
+      return new Symptom.Unreachable();
     }
   }
 
@@ -127,14 +128,14 @@ public sealed interface FaultAction {
 
     @Override
     public Symptom symptom() {
-      return linkState.cut() ? new Symptom.Silence() : new Symptom.Delay(0, linkState.latency());
+      return linkState.cut() ? new Symptom.NoResponse() : new Symptom.Delay(0, linkState.latency());
     }
   }
 
   /** Adds latency to links. */
   record Delay(Duration latency, Duration jitter) implements FaultAction {
     public Delay {
-      positive("latency", latency);
+      requirePositive("latency", latency);
       if (jitter.isNegative() || jitter.compareTo(latency) > 0) {
         throw new PlanException(
             "jitter must be between 0 and the latency", "Choose a smaller jitter.");
@@ -154,8 +155,8 @@ public sealed interface FaultAction {
     @Override
     public Symptom symptom() {
       Duration half = latency.dividedBy(2);
-      Duration least = latency.minus(jitter);
-      return new Symptom.Delay(0, least.compareTo(half) > 0 ? least : half);
+      Duration minLatency = latency.minus(jitter);
+      return new Symptom.Delay(0, minLatency.compareTo(half) > 0 ? minLatency : half);
     }
   }
 
@@ -163,7 +164,7 @@ public sealed interface FaultAction {
   record DropPackets(double probability, Duration stall, Duration resetEvery)
       implements FaultAction {
     public DropPackets {
-      positive("stall", stall);
+      requirePositive("stall", stall);
       if (!(probability > 0 && probability < 1)) {
         throw new PlanException(
             "the probability of a stall must be between 0 and 1, but is " + probability,
@@ -186,14 +187,14 @@ public sealed interface FaultAction {
 
     @Override
     public Symptom symptom() {
-      return new Symptom.Disturbance(stall);
+      return new Symptom.StallOrReset(stall);
     }
   }
 
   /** Resets connections periodically. */
   record Reset(Duration every) implements FaultAction {
     public Reset {
-      positive("resetEvery", every);
+      requirePositive("resetEvery", every);
     }
 
     @Override
@@ -208,7 +209,7 @@ public sealed interface FaultAction {
 
     @Override
     public Symptom symptom() {
-      return new Symptom.Disturbance(Duration.ZERO);
+      return new Symptom.StallOrReset(Duration.ZERO);
     }
   }
 
@@ -216,7 +217,7 @@ public sealed interface FaultAction {
   record Throttle(long bytesPerSecond) implements FaultAction {
     public Throttle {
       // Proxies support no lower rate, and a probe cannot detect a higher limit.
-      within("bytesPerSecond", bytesPerSecond, 1_000, 5_000_000);
+      requireInRange("bytesPerSecond", bytesPerSecond, 1_000, 5_000_000);
     }
 
     @Override
@@ -226,7 +227,7 @@ public sealed interface FaultAction {
 
     @Override
     public LinkState linkState() {
-      return LinkState.narrow(bytesPerSecond);
+      return LinkState.throttled(bytesPerSecond);
     }
 
     @Override
@@ -239,8 +240,8 @@ public sealed interface FaultAction {
   /** Delivers data in small pieces, with a pause after each. */
   record Fragment(int pieceBytes, Duration pieceDelay) implements FaultAction {
     public Fragment {
-      within("pieceBytes", pieceBytes, 1, 4096);
-      within("pieceDelay in microseconds", pieceDelay.toNanos() / 1000, 100, 100_000);
+      requireInRange("pieceBytes", pieceBytes, 1, 4096);
+      requireInRange("pieceDelay in microseconds", pieceDelay.toNanos() / 1000, 100, 100_000);
     }
 
     @Override
@@ -265,7 +266,7 @@ public sealed interface FaultAction {
   /** Skews clocks. Properties of {@code clock} that do not apply to the shape are discarded. */
   record SkewClock(ClockShape shape, ClockState clock) implements FaultAction {
     public SkewClock {
-      clock = FaultChecks.checked(shape, clock);
+      clock = FaultChecks.validateClock(shape, clock);
     }
 
     @Override
@@ -294,14 +295,14 @@ public sealed interface FaultAction {
   record DegradeDisk(DiskShape shape, Duration syncDelay) implements FaultAction {
     public DegradeDisk {
       if (shape == DiskShape.SLOW) {
-        positive("latency", syncDelay);
+        requirePositive("latency", syncDelay);
       } else {
         syncDelay = Duration.ZERO;
       }
     }
 
     DiskState state() {
-      return shape.of(syncDelay);
+      return shape.diskState(syncDelay);
     }
 
     @Override
@@ -334,11 +335,11 @@ public sealed interface FaultAction {
   record HitCall(FaultKind kind, int exchange, Duration delay) implements FaultAction {
     public HitCall {
       if (kind == StandardFault.SLOW_CALL) {
-        positive("latency", delay);
+        requirePositive("latency", delay);
       } else {
         delay = Duration.ZERO;
       }
-      within("exchange", exchange, 1, 1_000_000);
+      requireInRange("exchange", exchange, 1, 1_000_000);
     }
 
     /** Returns the fault to arm on the links. */
@@ -349,7 +350,7 @@ public sealed interface FaultAction {
             case StandardFault.FAILED_CALL -> CallFault.Effect.FAIL;
             case StandardFault.SLOW_CALL -> CallFault.Effect.DELAY;
             case StandardFault.CALL_CRASH -> CallFault.Effect.CRASH;
-            default -> throw new IllegalStateException(kind.word() + " is not a call fault");
+            default -> throw new IllegalStateException(kind.label() + " is not a call fault");
           };
       return new CallFault(effect, exchange, delay);
     }
@@ -402,7 +403,7 @@ public sealed interface FaultAction {
   record Custom(CustomFault kind) implements FaultAction {
     @Override
     public Symptom symptom() {
-      return new Symptom.Own(kind);
+      return new Symptom.Custom(kind);
     }
   }
 
@@ -413,10 +414,10 @@ public sealed interface FaultAction {
     return time.toMinutes() < 10 ? time.toSeconds() + " s" : time.toMinutes() + " min";
   }
 
-  private static void within(String what, long number, long min, long max) {
+  private static void requireInRange(String parameter, long number, long min, long max) {
     if (number < min || number > max) {
       throw new PlanException(
-          "%s must be between %s and %s, but is %s".formatted(what, min, max, number),
+          "%s must be between %s and %s, but is %s".formatted(parameter, min, max, number),
           "Choose a number in that range.");
     }
   }

@@ -19,7 +19,7 @@ final class FaultChecks {
 
   private FaultChecks() {}
 
-  static ClockState checked(ClockShape shape, ClockState clock) {
+  static ClockState validateClock(ClockShape shape, ClockState clock) {
     double rate = clock.rate();
     if (shape == ClockShape.RATE
         && (!(rate >= MIN_CLOCK_RATE && rate <= MAX_CLOCK_RATE) || rate == 1)) {
@@ -36,14 +36,14 @@ final class FaultChecks {
           "For example, use 30s, or -30s for a clock that is behind.");
     }
     if (shape == ClockShape.JUMP) {
-      positive("period", clock.period());
+      requirePositive("period", clock.period());
     }
-    return shape.of(clock);
+    return shape.clockState(clock);
   }
 
-  static void positive(String what, Duration duration) {
+  static void requirePositive(String parameter, Duration duration) {
     if (!duration.isPositive()) {
-      throw new PlanException(what + " must be greater than zero", "For example, use 200ms.");
+      throw new PlanException(parameter + " must be greater than zero", "For example, use 200ms.");
     }
   }
 
@@ -53,8 +53,9 @@ final class FaultChecks {
    */
   static void check(Fault fault, List<String> cluster) {
     int n = cluster.size();
-    boolean isWhole = fault.target().isEmpty(); // A target's links may lead to other nodes.
-    if (fault.kind().isNetworkFault() && n < 2 && isWhole) {
+    boolean targetsWholeCluster =
+        fault.target().isEmpty(); // A target's links may lead to other nodes.
+    if (fault.kind().isNetworkFault() && n < 2 && targetsWholeCluster) {
       throw new PlanException(
           fault.name() + " is a network fault and needs at least two nodes", "Use more nodes.");
     }
@@ -66,23 +67,23 @@ final class FaultChecks {
       requireNodes(fault, 3, n, "or " + new FaultSpec(fault.kind(), Target.ONE) + ".");
     }
     checkNames(fault, cluster);
-    int named = fault.nodes().size();
+    int listedCount = fault.nodes().size();
     int min = fault.variant().choice().minTargets(n);
     int max = fault.variant().choice().maxTargets(n);
-    if (named < min || named > max) {
-      String wanted = min == max ? String.valueOf(min) : min + " to " + max;
+    if (listedCount < min || listedCount > max) {
+      String expected = min == max ? String.valueOf(min) : min + " to " + max;
       throw new PlanException(
           "%s requires %s nodes in a cluster of %s, but %s are listed"
-              .formatted(fault.name(), wanted, n, named),
-          "List " + wanted + " of " + String.join(", ", cluster) + ".");
+              .formatted(fault.name(), expected, n, listedCount),
+          "List " + expected + " of " + String.join(", ", cluster) + ".");
     }
   }
 
-  private static void requireNodes(Fault fault, int min, int nodes, String orElse) {
+  private static void requireNodes(Fault fault, int min, int nodes, String alternative) {
     if (nodes < min) {
       throw new PlanException(
           fault.name() + " needs " + min + " nodes, but the cluster has " + nodes,
-          "Use more nodes, " + orElse);
+          "Use more nodes, " + alternative);
     }
   }
 

@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
 public final class FaultGenerator {
 
   /** Clock rates, from a badly drifting clock to speeds beyond any working machine. */
-  private static final List<Double> RATES = List.of(0.5, 0.7, 0.9, 1.1, 1.5, 2.0);
+  private static final List<Double> CLOCK_RATES = List.of(0.5, 0.7, 0.9, 1.1, 1.5, 2.0);
 
   /**
    * Strobe periods, chosen not to resonate with the interval at which the harness reads the clocks.
@@ -34,7 +34,7 @@ public final class FaultGenerator {
   private static final List<Integer> PERIODS_MILLIS = List.of(13, 70, 130, 310, 710);
 
   /** The calls that a call fault hits. Most transactions take only a few. */
-  private static final List<Integer> EXCHANGES = List.of(1, 1, 2, 2, 3, 3, 4, 4, 5, 6, 7, 8);
+  private static final List<Integer> CALL_NUMBERS = List.of(1, 1, 2, 2, 3, 3, 4, 4, 5, 6, 7, 8);
 
   private final RandomGenerator random;
   private final List<String> nodes;
@@ -60,42 +60,43 @@ public final class FaultGenerator {
    *
    * @throws dev.faultline.nemeses.PlanException if the cluster does not support the requested fault
    */
-  public Fault draw(FaultSpec requested) {
+  public Fault generate(FaultSpec requested) {
     FaultSpec spec = supported.resolve(requested);
     supported.require(spec);
     RoleFaults byRole = new RoleFaults(supported, supported.roles());
     List<FaultScope> scopes = byRole.scopes(spec);
     if (scopes.isEmpty()) {
       Variant variant = spec.variant().orElseGet(() -> pick(supported.variants(spec.kind())));
-      boolean sparesOtherRoles =
+      boolean clientNodesOnly =
           spec.kind() == StandardFault.CORRUPT && !supported.roles().supporting().isEmpty();
-      return draw(
-          spec.kind(), variant, "", sparesOtherRoles ? supported.roles().clientNodes() : nodes);
+      return generate(
+          spec.kind(), variant, "", clientNodesOnly ? supported.roles().clientNodes() : nodes);
     }
     FaultScope scope = pick(scopes);
-    return draw(spec.kind(), pick(byRole.choices(spec, scope)), scope.name(), scope.nodes());
+    return generate(
+        spec.kind(), pick(byRole.candidateVariants(spec, scope)), scope.name(), scope.nodes());
   }
 
-  private Fault draw(FaultKind kind, Variant variant, String target, List<String> among) {
+  private Fault generate(FaultKind kind, Variant variant, String target, List<String> candidates) {
     // Choose the severity, then the nodes, then the call. Changing this order would change the
     // plans of existing seeds.
     FaultAction action = action(kind, variant);
-    int count = variant.choice().draw(among.size(), random);
+    int count = variant.choice().chooseTargetCount(candidates.size(), random);
     List<String> pool =
         new ArrayList<>(
             kind == StandardFault.CORRUPT
-                ? minorities.computeIfAbsent(among, this::minority)
-                : among);
+                ? minorities.computeIfAbsent(candidates, this::minority)
+                : candidates);
 
-    List<String> drawn = new ArrayList<>(count);
+    List<String> chosen = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      drawn.add(pool.remove(random.nextInt(pool.size())));
+      chosen.add(pool.remove(random.nextInt(pool.size())));
     }
     if (action instanceof HitCall call) {
-      action = new HitCall(kind, pick(EXCHANGES), call.delay());
+      action = new HitCall(kind, pick(CALL_NUMBERS), call.delay());
     }
-    Fault fault = new Fault(action, variant, drawn, target);
-    fault.check(among);
+    Fault fault = new Fault(action, variant, chosen, target);
+    fault.check(candidates);
     return fault;
   }
 
@@ -105,8 +106,8 @@ public final class FaultGenerator {
     return shuffled.subList(0, Math.max(1, (replicas.size() - 1) / 2));
   }
 
-  private <T> T pick(List<T> some) {
-    return some.get(random.nextInt(some.size()));
+  private <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
   }
 
   private FaultAction action(FaultKind kind, Variant variant) {
@@ -150,6 +151,6 @@ public final class FaultGenerator {
     return new ClockState(
         random.nextBoolean() ? ahead : ahead.negated(),
         Duration.ofMillis(pick(PERIODS_MILLIS)),
-        pick(RATES));
+        pick(CLOCK_RATES));
   }
 }

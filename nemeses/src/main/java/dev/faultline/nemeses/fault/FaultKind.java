@@ -12,7 +12,7 @@ import java.util.Set;
 public sealed interface FaultKind permits StandardFault, CustomFault {
 
   /** Returns its name, as users write it. */
-  String word();
+  String label();
 
   /** Returns a request for this kind, with any variant and any target. */
   default FaultSpec any() {
@@ -38,7 +38,7 @@ public sealed interface FaultKind permits StandardFault, CustomFault {
    * @param nodes the cluster size, which matters because a majorities ring of three nodes needs
    *     one-way links
    */
-  Set<Capability> needs(Variant variant, int nodes);
+  Set<Capability> requiredCapabilities(Variant variant, int nodes);
 
   /** Returns the minimum cluster size for which a variant of this kind is meaningful. */
   int minNodes(Variant variant);

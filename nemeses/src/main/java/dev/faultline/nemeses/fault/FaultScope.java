@@ -17,9 +17,9 @@ import java.util.Set;
  * the links between two of these ({@code app-db}). The fault's variant chooses among {@code nodes}.
  *
  * @param name the target as the user writes it; empty for the whole cluster
- * @param others the nodes at the other end of the links; empty unless the target names links
+ * @param peers the nodes at the other end of the links; empty unless the target names links
  */
-public record FaultScope(String name, List<String> nodes, List<String> others, Roles roles) {
+public record FaultScope(String name, List<String> nodes, List<String> peers, Roles roles) {
 
   /** Returns the scope that {@code target} names, if there is one. */
   static Optional<FaultScope> find(String target, Roles roles) {
@@ -60,20 +60,20 @@ public record FaultScope(String name, List<String> nodes, List<String> others, R
 
   private static PlanException unknown(FaultSpec spec, Roles roles) {
     if (roles.named().isEmpty()) {
-      return FaultSpec.unknownVariant(spec.kind(), spec.kind().word() + ":" + spec.target());
+      return FaultSpec.unknownVariant(spec.kind(), spec.kind().label() + ":" + spec.target());
     }
     Set<String> targets = new LinkedHashSet<>();
     roles.named().forEach(role -> targets.add(role.name()));
     targets.addAll(roles.nodes());
     targets.addAll(connections(roles));
-    List<String> words = new ArrayList<>(targets);
-    spec.kind().variants().forEach(variant -> words.add(variant.word()));
+    List<String> knownNames = new ArrayList<>(targets);
+    spec.kind().variants().forEach(variant -> knownNames.add(variant.label()));
     return new PlanException(
         "unknown role, node or link '%s' in '%s'%s"
             .formatted(
                 spec.target(),
-                spec.kind().word() + ":" + spec.target(),
-                NearestName.hint(spec.target(), words)),
+                spec.kind().label() + ":" + spec.target(),
+                NearestName.hint(spec.target(), knownNames)),
         "The targets are " + String.join(", ", targets) + ".");
   }
 
@@ -101,12 +101,12 @@ public record FaultScope(String name, List<String> nodes, List<String> others, R
   /** Returns the links of {@code targets} in this scope that faults can affect. */
   List<Link> linksOf(List<String> targets) {
     return roles.links().stream()
-        .filter(link -> leaves(link, targets) || leaves(link.reverse(), targets))
+        .filter(link -> isOutgoing(link, targets) || isOutgoing(link.reverse(), targets))
         .toList();
   }
 
-  private boolean leaves(Link link, List<String> targets) {
-    return targets.contains(link.from()) && (others.isEmpty() || others.contains(link.to()));
+  private boolean isOutgoing(Link link, List<String> targets) {
+    return targets.contains(link.from()) && (peers.isEmpty() || peers.contains(link.to()));
   }
 
   /** Returns the links between {@code targets} and other nodes that faults can affect. */

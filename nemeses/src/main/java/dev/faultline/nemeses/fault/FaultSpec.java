@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target) {
 
-  private static final int FEW = 12;
+  private static final int MAX_LISTED_VARIANTS = 12;
 
   public FaultSpec {
     if (variant.isPresent() && !variants(kind, target).contains(variant.get())) {
@@ -42,7 +42,7 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target
   /** A partition with a target may also cut off the target's nodes from the rest of the cluster. */
   private static List<Variant> variants(FaultKind kind, String target) {
     return kind == StandardFault.PARTITION && !target.isEmpty()
-        ? Stream.concat(kind.variants().stream(), Variant.Target.OF_LINKS.stream()).toList()
+        ? Stream.concat(kind.variants().stream(), Variant.Target.LINK_VARIANTS.stream()).toList()
         : kind.variants();
   }
 
@@ -53,7 +53,7 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target
   public static List<String> names() {
     List<String> names = new ArrayList<>();
     for (FaultKind kind : EnumSet.complementOf(EnumSet.of(StandardFault.FAILPOINT))) {
-      names.add(kind.word());
+      names.add(kind.label());
       names.addAll(kind.variantNames());
     }
     return names;
@@ -65,17 +65,17 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target
    * @throws PlanException if the name cannot be that of any fault; the message suggests the closest
    *     one
    */
-  public static FaultSpec parse(String written) {
-    String name = NearestName.spelled(written, names()).orElse(written);
+  public static FaultSpec parse(String input) {
+    String name = NearestName.matchNormalized(input, names()).orElse(input);
     int colon = name.indexOf(':');
-    String word = colon < 0 ? name : name.substring(0, colon);
+    String label = colon < 0 ? name : name.substring(0, colon);
     FaultKind kind =
         Arrays.<FaultKind>stream(StandardFault.values())
-            .filter(k -> k.word().equals(word))
+            .filter(k -> k.label().equals(label))
             .filter(k -> !namesCustomVariant(k, name))
             .findFirst()
-            .orElseGet(() -> new CustomFault(word));
-    if (kind instanceof CustomFault && !CustomFault.isName(word)) {
+            .orElseGet(() -> new CustomFault(label));
+    if (kind instanceof CustomFault && !CustomFault.isValidName(label)) {
       throw unknown(name, names());
     }
     if (colon < 0) {
@@ -96,7 +96,7 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target
         kind,
         Optional.of(
             variant(kind, parts[0], parts[1])
-                .orElseThrow(() -> unknownVariant(kind, kind.word() + ":" + parts[1]))),
+                .orElseThrow(() -> unknownVariant(kind, kind.label() + ":" + parts[1]))),
         parts[0]);
   }
 
@@ -106,31 +106,31 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target
    */
   private static boolean namesCustomVariant(FaultKind kind, String name) {
     String last = name.substring(name.lastIndexOf(':') + 1);
-    return CustomFault.isName(kind.word())
+    return CustomFault.isValidName(kind.label())
         && variant(kind, "", last).isEmpty()
-        && variant(new CustomFault(kind.word()), "", last).isPresent();
+        && variant(new CustomFault(kind.label()), "", last).isPresent();
   }
 
-  private static Optional<Variant> variant(FaultKind kind, String target, String word) {
+  private static Optional<Variant> variant(FaultKind kind, String target, String label) {
     return variants(kind, target).stream()
-        .filter(variant -> variant.word().equals(word))
+        .filter(variant -> variant.label().equals(label))
         .findFirst();
   }
 
   static PlanException unknownVariant(FaultKind kind, String name) {
     return new PlanException(
         "unknown variant of %s '%s'%s"
-            .formatted(kind.word(), name, NearestName.hint(name, kind.variantNames())),
-        kind.variantNames().size() > FEW
+            .formatted(kind.label(), name, NearestName.hint(name, kind.variantNames())),
+        kind.variantNames().size() > MAX_LISTED_VARIANTS
             ? "See 'list faults'."
             : "Choose one of " + String.join(", ", kind.variantNames()) + ".");
   }
 
   @Override
   public String toString() {
-    return kind.word()
+    return kind.label()
         + (target.isEmpty() ? "" : ":" + target)
-        + variant.map(chosen -> ":" + chosen.word()).orElse("");
+        + variant.map(chosen -> ":" + chosen.label()).orElse("");
   }
 
   /** Returns the error for an unknown fault {@code name}. */

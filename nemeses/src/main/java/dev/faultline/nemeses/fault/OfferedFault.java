@@ -7,11 +7,12 @@ import java.util.Optional;
  *
  * @param description a one-line description
  * @param mayCrashNodes whether it may make nodes exit; they are restarted when it ends
- * @param refusal a clause that explains why this cluster does not support it; empty if it does
+ * @param unsupportedReason a clause that explains why this cluster does not support it; empty if it
+ *     does
  */
 public record OfferedFault(
     CustomFault fault,
     String description,
     Reach reach,
     boolean mayCrashNodes,
-    Optional<String> refusal) {}
+    Optional<String> unsupportedReason) {}

@@ -79,7 +79,7 @@ public enum PartitionShape implements Variant {
   }
 
   /** Returns the capability that a cluster of {@code nodes} nodes needs for this shape. */
-  Capability needs(int nodes) {
+  Capability requiredCapability(int nodes) {
     return switch (this) {
       case MUTE, MUTE_LEADER, DEAF, DEAF_LEADER -> Capability.ONE_WAY;
       case DROP_OUT, DROP_IN -> Capability.PACKET_DROP;
@@ -89,14 +89,14 @@ public enum PartitionShape implements Variant {
     };
   }
 
-  LinkState state() {
+  LinkState linkState() {
     return this == LAGGING_LEADER ? LinkState.slow(LAG, Duration.ZERO) : LinkState.CUT;
   }
 
   /**
    * Returns the links that this shape affects. Every shape except {@code LAGGING_LEADER} cuts them.
    */
-  Set<Link> touches(List<String> nodes, List<String> chosen) {
+  Set<Link> affectedLinks(List<String> nodes, List<String> chosen) {
     return switch (this) {
       case ISOLATE_ONE, ISOLATE_LEADER, HALVES, MAJORITY_MINORITY ->
           between(chosen, without(nodes, chosen));
@@ -128,9 +128,9 @@ public enum PartitionShape implements Variant {
     return cuts;
   }
 
-  private static List<String> without(List<String> nodes, List<String> some) {
+  private static List<String> without(List<String> nodes, List<String> excluded) {
     List<String> rest = new ArrayList<>(nodes);
-    rest.removeAll(some);
+    rest.removeAll(excluded);
     return rest;
   }
 

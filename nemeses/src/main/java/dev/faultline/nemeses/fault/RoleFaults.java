@@ -19,34 +19,35 @@ import java.util.stream.Collectors;
  */
 record RoleFaults(SupportedFaults cluster, Roles roles) {
 
-  private static final List<Variant> OF_LINK_TARGETS =
-      List.of(Target.ALL, Target.ONE, Target.LEADER);
+  private static final List<Variant> LINK_TARGETS = List.of(Target.ALL, Target.ONE, Target.LEADER);
 
   /** Returns the supported variants of {@code kind} within {@code scope}. */
   List<Variant> variants(FaultKind kind, FaultScope scope) {
     Role role = scope.role();
     boolean isSingle = scope.nodes().size() == 1;
-    SupportedFaults within = within(scope);
+    SupportedFaults scoped = restrictedTo(scope);
     List<Variant> variants = new ArrayList<>();
     if (!affectsLinks(kind)) {
-      if (scope.others().isEmpty() && isAvailable(kind, role)) {
-        for (Variant variant : within.variants(kind)) {
-          List<String> only = rolesListing(kind, variant);
-          if (only.isEmpty() || only.contains(role.name())) {
+      if (scope.peers().isEmpty() && isAvailable(kind, role)) {
+        for (Variant variant : scoped.variants(kind)) {
+          List<String> supportingRoles = rolesSupporting(kind, variant);
+          if (supportingRoles.isEmpty() || supportingRoles.contains(role.name())) {
             variants.add(variant);
           }
         }
       }
     } else {
-      if (kind == StandardFault.PARTITION && scope.others().isEmpty() && role.hasPeers()) {
-        variants.addAll(within.variants(kind));
+      if (kind == StandardFault.PARTITION && scope.peers().isEmpty() && role.hasPeers()) {
+        variants.addAll(scoped.variants(kind));
       }
-      for (Variant variant : OF_LINK_TARGETS) {
+      for (Variant variant : LINK_TARGETS) {
         List<String> targets = variant == Target.ALL ? scope.nodes() : scope.nodes().subList(0, 1);
         List<Link> links =
             kind == StandardFault.PARTITION ? scope.boundaryOf(targets) : scope.linksOf(targets);
         if (!links.isEmpty()
-            && within.capabilities().containsAll(kind.needs(variant, scope.nodes().size()))) {
+            && scoped
+                .capabilities()
+                .containsAll(kind.requiredCapabilities(variant, scope.nodes().size()))) {
           variants.add(variant);
         }
       }
@@ -59,13 +60,13 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
   }
 
   /** Returns the variants from which a random one is chosen if {@code spec} names none. */
-  List<Variant> choices(FaultSpec spec, FaultScope scope) {
+  List<Variant> candidateVariants(FaultSpec spec, FaultScope scope) {
     List<Variant> variants = variants(spec.kind(), scope);
     if (spec.variant().isPresent()) {
       return variants.stream().filter(spec.variant().get()::equals).toList();
     }
     boolean meansAll =
-        scope.nodes().size() == 1 || (!spec.target().isEmpty() && !scope.others().isEmpty());
+        scope.nodes().size() == 1 || (!spec.target().isEmpty() && !scope.peers().isEmpty());
     return meansAll && variants.contains(Target.ALL) ? List.of(Target.ALL) : variants;
   }
 
@@ -74,12 +75,12 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
   }
 
   private boolean isAvailable(FaultKind kind, Role role) {
-    return !isOptional(kind) || role.optionalFaults().contains(kind.word());
+    return !isOptional(kind) || role.optionalFaults().contains(kind.label());
   }
 
   /** Returns the only roles that support a variant, or an empty list if it is not restricted. */
-  List<String> rolesListing(FaultKind kind, Variant variant) {
-    String name = kind.word() + ":" + variant.word();
+  List<String> rolesSupporting(FaultKind kind, Variant variant) {
+    String name = kind.label() + ":" + variant.label();
     return roles.all().stream()
         .filter(role -> role.optionalFaults().contains(name))
         .map(Role::name)
@@ -88,7 +89,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
 
   /** A custom fault that no role lists comes from a plugin, and applies to any role. */
   private boolean isOptional(FaultKind kind) {
-    return roles.all().stream().anyMatch(role -> role.optionalFaults().contains(kind.word()));
+    return roles.all().stream().anyMatch(role -> role.optionalFaults().contains(kind.label()));
   }
 
   /**
@@ -100,7 +101,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
   }
 
   /** Describes the nodes of {@code scope} as a separate cluster. */
-  private SupportedFaults within(FaultScope scope) {
+  private SupportedFaults restrictedTo(FaultScope scope) {
     Set<Capability> capabilities = new TreeSet<>(cluster.capabilities());
     if (scope.role().reportsLeader() && scope.nodes().equals(scope.role().nodes())) {
       capabilities.add(Capability.LEADER);
@@ -133,13 +134,13 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
     targets.addAll(FaultScope.connections(roles));
     return targets.stream()
         .flatMap(target -> FaultScope.find(target, roles).stream())
-        .filter(scope -> !choices(spec, scope).isEmpty())
+        .filter(scope -> !candidateVariants(spec, scope).isEmpty())
         .toList();
   }
 
   private FaultScope require(FaultSpec spec) {
     FaultScope scope = FaultScope.of(spec, roles);
-    if (!choices(spec, scope).isEmpty()) {
+    if (!candidateVariants(spec, scope).isEmpty()) {
       return scope;
     }
     FaultKind kind = spec.kind();
@@ -153,13 +154,14 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
                   .collect(Collectors.joining(", "))
               + ".");
     }
-    if (!affectsLinks(kind) && !scope.others().isEmpty()) {
+    if (!affectsLinks(kind) && !scope.peers().isEmpty()) {
       throw new PlanException(
-          "%s names a link, but %s affects nodes".formatted(spec, kind.word()),
-          "Name a role or a node, as in %s:%s.".formatted(kind.word(), scope.role().name()));
+          "%s names a link, but %s affects nodes".formatted(spec, kind.label()),
+          "Name a role or a node, as in %s:%s.".formatted(kind.label(), scope.role().name()));
     }
     cluster.require(
-        new FaultSpec(kind, Optional.empty()), kind.needs(kind.variants().getFirst(), 1));
+        new FaultSpec(kind, Optional.empty()),
+        kind.requiredCapabilities(kind.variants().getFirst(), 1));
     if (kind == StandardFault.CLOCK) {
       throw new PlanException(
           "the role '%s' does not support %s".formatted(scope.role().name(), spec),

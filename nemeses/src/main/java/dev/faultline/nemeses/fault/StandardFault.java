@@ -26,19 +26,25 @@ public enum StandardFault implements FaultKind {
       "Suspend nodes with SIGSTOP, then resume them with SIGCONT.",
       List.of(Target.values())),
   SLOW(
-      Capability.SLOW, "Add 20 to 300 ms of latency, with jitter, between nodes.", Target.OF_LINKS),
+      Capability.SLOW,
+      "Add 20 to 300 ms of latency, with jitter, between nodes.",
+      Target.LINK_VARIANTS),
   LOSSY(
       Capability.LOSSY,
       "Drop 5 to 30% of the packets between nodes. A TCP proxy cannot drop packets, so it imitates retransmission stalls and occasional resets.",
-      Target.OF_LINKS),
+      Target.LINK_VARIANTS),
   RESET(
-      Capability.RESET, "Reset the connections between nodes every 0.75 to 2 s.", Target.OF_LINKS),
+      Capability.RESET,
+      "Reset the connections between nodes every 0.75 to 2 s.",
+      Target.LINK_VARIANTS),
   BANDWIDTH(
-      Capability.BANDWIDTH, "Limit links between nodes to between 4 and 64 kB/s.", Target.OF_LINKS),
+      Capability.BANDWIDTH,
+      "Limit links between nodes to between 4 and 64 kB/s.",
+      Target.LINK_VARIANTS),
   SLICE(
       Capability.SLICE,
       "Deliver data between nodes in fragments of 32 to 256 bytes, with a pause after each.",
-      Target.OF_LINKS),
+      Target.LINK_VARIANTS),
   DISCONNECT(
       Capability.DISCONNECT,
       "Disconnect running nodes from both peers and clients.",
@@ -63,22 +69,23 @@ public enum StandardFault implements FaultKind {
   LOST_REPLY(
       Capability.CALLS,
       "Deliver one request between nodes, but drop its reply and reset the connection.",
-      Target.OF_LINKS),
+      Target.LINK_VARIANTS),
   FAILED_CALL(
       Capability.CALLS,
       "Drop one request between nodes, and reset its connection.",
-      Target.OF_LINKS),
-  SLOW_CALL(Capability.CALLS, "Delay one request between nodes by 0.2 to 6.4 s.", Target.OF_LINKS),
+      Target.LINK_VARIANTS),
+  SLOW_CALL(
+      Capability.CALLS, "Delay one request between nodes by 0.2 to 6.4 s.", Target.LINK_VARIANTS),
   CALL_CRASH(
       Capability.CALLS,
       "Kill a node between two of its outgoing calls, then restart it with its data.",
-      Target.OF_LINKS),
+      Target.LINK_VARIANTS),
   FAILPOINT(
       Capability.FAILPOINTS,
       "Act once, at a system call of a simulated program. Set by --failpoint, not by --faults.",
       List.of(FailpointShape.values()));
 
-  private final String word = name().toLowerCase(Locale.ROOT).replace('_', '-');
+  private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
   private final Capability capability;
   private final String description;
   private final List<Variant> variants;
@@ -90,8 +97,8 @@ public enum StandardFault implements FaultKind {
   }
 
   @Override
-  public String word() {
-    return word;
+  public String label() {
+    return label;
   }
 
   /**
@@ -177,16 +184,16 @@ public enum StandardFault implements FaultKind {
   }
 
   @Override
-  public Set<Capability> needs(Variant variant, int nodes) {
+  public Set<Capability> requiredCapabilities(Variant variant, int nodes) {
     EnumSet<Capability> needed =
         EnumSet.of(
             switch (variant) {
-              case PartitionShape shape -> shape.needs(nodes);
-              case ClockShape shape -> shape.needs();
+              case PartitionShape shape -> shape.requiredCapability(nodes);
+              case ClockShape shape -> shape.requiredCapability();
               case Target unused -> capability;
-              case DiskShape shape -> shape.needs();
+              case DiskShape shape -> shape.requiredCapability();
               case UpgradeShape unused -> capability;
-              case CorruptionShape shape -> shape.needs();
+              case CorruptionShape shape -> shape.requiredCapability();
               case FailpointShape unused -> capability;
             });
     if (variant.needsLeader()) {
@@ -202,7 +209,7 @@ public enum StandardFault implements FaultKind {
 
   @Override
   public boolean isNetworkFault() {
-    return variants.equals(Target.OF_LINKS);
+    return variants.equals(Target.LINK_VARIANTS);
   }
 
   @Override

@@ -44,16 +44,16 @@ public record SupportedFaults(
     this(nodes, capabilities, List.of());
   }
 
-  private Optional<OfferedFault> offer(CustomFault fault) {
+  private Optional<OfferedFault> findCustom(CustomFault fault) {
     return custom.stream().filter(offer -> offer.fault().equals(fault)).findFirst();
   }
 
   /** Returns {@code spec}, or the custom fault that takes its name over from a built-in kind. */
   public FaultSpec resolve(FaultSpec spec) {
-    CustomFault namesake = new CustomFault(spec.kind().word());
-    return namesake.variants().containsAll(spec.variant().stream().toList())
-            && offer(namesake).isPresent()
-        ? new FaultSpec(namesake, spec.variant(), spec.target())
+    CustomFault sameNamedCustom = new CustomFault(spec.kind().label());
+    return sameNamedCustom.variants().containsAll(spec.variant().stream().toList())
+            && findCustom(sameNamedCustom).isPresent()
+        ? new FaultSpec(sameNamedCustom, spec.variant(), spec.target())
         : spec;
   }
 
@@ -61,16 +61,16 @@ public record SupportedFaults(
   public List<Variant> variants(FaultKind kind) {
     List<Variant> all =
         switch (kind) {
-          case StandardFault ours -> ours.variants();
+          case StandardFault standard -> standard.variants();
           case CustomFault fault ->
-              offer(fault)
-                  .filter(offer -> offer.refusal().isEmpty())
+              findCustom(fault)
+                  .filter(offer -> offer.unsupportedReason().isEmpty())
                   .map(offer -> offer.reach().variants())
                   .orElse(List.of());
         };
     return all.stream()
         .filter(variant -> kind.minNodes(variant) <= nodes)
-        .filter(variant -> capabilities.containsAll(kind.needs(variant, nodes)))
+        .filter(variant -> capabilities.containsAll(kind.requiredCapabilities(variant, nodes)))
         .toList();
   }
 
@@ -83,7 +83,7 @@ public record SupportedFaults(
     RoleFaults byRole = new RoleFaults(this, roles);
     if (!spec.target().isEmpty()) {
       return FaultScope.find(spec.target(), roles).stream()
-          .anyMatch(scope -> !byRole.choices(spec, scope).isEmpty());
+          .anyMatch(scope -> !byRole.candidateVariants(spec, scope).isEmpty());
     }
     if (!byRole.scopes(spec).isEmpty()) {
       return true;
@@ -111,11 +111,11 @@ public record SupportedFaults(
     }
     FaultKind kind = spec.kind();
     if (spec.variant().isPresent()) {
-      require(spec, kind.needs(spec.variant().get(), nodes));
+      require(spec, kind.requiredCapabilities(spec.variant().get(), nodes));
     } else if (variants(kind).isEmpty()) {
       // All variants of a kind share the first variant's requirements, so report those if they are
       // missing.
-      require(spec, kind.needs(kind.variants().getFirst(), nodes));
+      require(spec, kind.requiredCapabilities(kind.variants().getFirst(), nodes));
       throw new PlanException(
           spec + " is not possible in a cluster of " + nodes + (nodes == 1 ? " node" : " nodes"),
           "Use more nodes, or remove this fault.");
@@ -134,7 +134,7 @@ public record SupportedFaults(
    */
   public void require(FaultSpec spec, Set<Capability> needed) {
     if (spec.kind() instanceof CustomFault fault) {
-      requireOffer(fault, spec);
+      requireCustomSupported(fault, spec);
     }
     Set<Capability> missing = EnumSet.noneOf(Capability.class);
     missing.addAll(needed);
@@ -146,53 +146,54 @@ public record SupportedFaults(
     throw new PlanException(
         "%s needs a cluster that can %s; this one cannot"
             .formatted(
-                spec, missing.stream().map(Capability::words).collect(Collectors.joining(" and "))),
+                spec,
+                missing.stream().map(Capability::description).collect(Collectors.joining(" and "))),
         "Remove it or use another --cluster. This cluster supports: %s."
             .formatted(String.join(", ", names())));
   }
 
   private void requireTargetIfRestricted(FaultSpec spec) {
     if (spec.target().isEmpty() && spec.variant().isPresent()) {
-      List<String> only =
-          new RoleFaults(this, roles).rolesListing(spec.kind(), spec.variant().get());
-      if (!only.isEmpty()) {
+      List<String> supportingRoles =
+          new RoleFaults(this, roles).rolesSupporting(spec.kind(), spec.variant().get());
+      if (!supportingRoles.isEmpty()) {
         throw new PlanException(
-            spec + " works only for " + String.join(", ", only),
+            spec + " works only for " + String.join(", ", supportingRoles),
             "Name the role, as in %s."
-                .formatted(new FaultSpec(spec.kind(), spec.variant(), only.getFirst())));
+                .formatted(new FaultSpec(spec.kind(), spec.variant(), supportingRoles.getFirst())));
       }
     }
   }
 
-  private static PlanException unknown(FaultSpec spec, List<String> names) {
+  private static PlanException unknownFaultError(FaultSpec spec, List<String> names) {
     return Arrays.stream(StandardFault.values())
-        .filter(kind -> kind.word().equals(spec.kind().word()))
+        .filter(kind -> kind.label().equals(spec.kind().label()))
         .findFirst()
         .map(kind ->
             kind.isCallFault() && kind.variants().containsAll(spec.variant().stream().toList())
                 ? new PlanException(
                     "'exchange' is missing: "
-                        + kind.word()
+                        + kind.label()
                         + " needs the number of the call to hit",
                     "For example, add \"exchange\": 3.")
                 : FaultSpec.unknownVariant(kind, spec.toString()))
-        .orElseGet(() -> FaultSpec.unknown(spec.kind().word(), names));
+        .orElseGet(() -> FaultSpec.unknown(spec.kind().label(), names));
   }
 
-  private void requireOffer(CustomFault fault, FaultSpec spec) {
+  private void requireCustomSupported(CustomFault fault, FaultSpec spec) {
     List<String> names = new ArrayList<>(FaultSpec.names());
-    custom.forEach(offer -> names.add(offer.fault().word()));
-    OfferedFault offer = offer(fault).orElseThrow(() -> unknown(spec, names));
-    if (offer.refusal().isPresent()) {
+    custom.forEach(offer -> names.add(offer.fault().label()));
+    OfferedFault offer = findCustom(fault).orElseThrow(() -> unknownFaultError(spec, names));
+    if (offer.unsupportedReason().isPresent()) {
       throw new PlanException(
-          "%s cannot be used here: %s".formatted(fault.word(), offer.refusal().get()),
+          "%s cannot be used here: %s".formatted(fault.label(), offer.unsupportedReason().get()),
           "Remove it, or use another --cluster.");
     }
     List<Variant> possible = offer.reach().variants();
     if (!possible.containsAll(spec.variant().stream().toList())) {
       throw new PlanException(
           "there is no %s: %s is a fault of %s"
-              .formatted(spec, fault.word(), offer.reach().description()),
+              .formatted(spec, fault.label(), offer.reach().description()),
           "Write "
               + possible.stream()
                   .map(variant -> new FaultSpec(fault, variant).toString())
@@ -210,14 +211,14 @@ public record SupportedFaults(
     for (StandardFault kind : StandardFault.values()) {
       List<Variant> possible = variants(kind);
       if (possible.containsAll(kind.variants())) {
-        names.add(kind.word());
+        names.add(kind.label());
       } else {
         possible.forEach(variant -> names.add(new FaultSpec(kind, variant).toString()));
       }
     }
     custom.stream()
-        .filter(offer -> offer.refusal().isEmpty())
-        .forEach(offer -> names.add(offer.fault().word()));
+        .filter(offer -> offer.unsupportedReason().isEmpty())
+        .forEach(offer -> names.add(offer.fault().label()));
     return names.isEmpty() ? List.of("nothing") : names;
   }
 }

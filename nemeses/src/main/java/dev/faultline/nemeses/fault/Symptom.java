@@ -10,21 +10,21 @@ import java.time.Duration;
 public sealed interface Symptom {
 
   /** Probes get no response on any link that the fault affects. */
-  record Silence() implements Symptom {}
+  record NoResponse() implements Symptom {}
 
   /**
-   * A probe takes at least {@code least} on every affected link.
+   * A probe takes at least {@code minDelay} on every affected link.
    *
    * @param payloadBytes the payload size that the probe needs to show the delay
    */
-  record Delay(int payloadBytes, Duration least) implements Symptom {}
+  record Delay(int payloadBytes, Duration minDelay) implements Symptom {}
 
   /**
    * A probe on some link fails, or takes at least half of {@code stall}.
    *
    * @param stall the duration of a stall; zero if connections are only reset
    */
-  record Disturbance(Duration stall) implements Symptom {}
+  record StallOrReset(Duration stall) implements Symptom {}
 
   /** Every target's process is in this condition. */
   record Condition(NodeCondition condition) implements Symptom {}
@@ -39,8 +39,8 @@ public sealed interface Symptom {
   record CallHit(CallFault fault) implements Symptom {}
 
   /** The custom fault's probe confirms it on every target. */
-  record Own(CustomFault fault) implements Symptom {}
+  record Custom(CustomFault fault) implements Symptom {}
 
   /** No target responds to status queries, and probes on links from and to it get no response. */
-  record Absence() implements Symptom {}
+  record Unreachable() implements Symptom {}
 }

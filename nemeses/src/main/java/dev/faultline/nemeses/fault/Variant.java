@@ -38,7 +38,7 @@ public sealed interface Variant
   }
 
   /** Returns the name that users write for this variant, such as {@code isolate-leader}. */
-  default String word() {
+  default String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
@@ -60,7 +60,7 @@ public sealed interface Variant
     ALL(NodeChoice.ALL);
 
     /** The variants of faults that degrade links without cutting them. */
-    static final List<Variant> OF_LINKS = List.of(ONE, LEADER, ALL);
+    static final List<Variant> LINK_VARIANTS = List.of(ONE, LEADER, ALL);
 
     private final NodeChoice choice;
 
@@ -83,15 +83,15 @@ public sealed interface Variant
     /** Both clocks run too fast or too slowly. */
     RATE;
 
-    Capability needs() {
+    Capability requiredCapability() {
       return this == RATE ? Capability.CLOCK_RATE : Capability.CLOCK_SET;
     }
 
-    ClockState of(ClockState state) {
+    ClockState clockState(ClockState state) {
       return switch (this) {
         case OFFSET -> ClockState.ahead(state.ahead());
         case JUMP -> ClockState.jumping(state.ahead(), state.period());
-        case RATE -> ClockState.going(state.rate());
+        case RATE -> ClockState.runningAt(state.rate());
       };
     }
   }
@@ -114,15 +114,15 @@ public sealed interface Variant
       return this == STALL_LEADER ? NodeChoice.LEADER : NodeChoice.SOME;
     }
 
-    Capability needs() {
+    Capability requiredCapability() {
       return this == STALL_LEADER ? Capability.DISK_STALL : Capability.DISK;
     }
 
-    DiskState of(Duration latency) {
+    DiskState diskState(Duration latency) {
       Duration syncDelay =
           switch (this) {
             case SLOW -> latency;
-            case STALL_LEADER -> DiskState.STANDSTILL;
+            case STALL_LEADER -> DiskState.STALL_DELAY;
             case FULL, ERROR, LOST_WRITES -> Duration.ZERO;
           };
       return new DiskState(syncDelay, this == FULL, this == ERROR, this == LOST_WRITES);
@@ -158,7 +158,7 @@ public sealed interface Variant
       return 3;
     }
 
-    Capability needs() {
+    Capability requiredCapability() {
       return this == BIT_FLIP ? Capability.CORRUPT : Capability.REWRITE_FILES;
     }
   }
@@ -229,7 +229,7 @@ public sealed interface Variant
      * Chooses how many of {@code nodes} nodes to list: a random valid number for {@code SOME} and
      * {@code MINORITY}, and otherwise the minimum.
      */
-    int draw(int nodes, RandomGenerator random) {
+    int chooseTargetCount(int nodes, RandomGenerator random) {
       return this == SOME || this == MINORITY
           ? 1 + random.nextInt(Math.max(1, maxTargets(nodes)))
           : minTargets(nodes);

@@ -14,7 +14,7 @@ public sealed interface EndCondition {
   /** Clients have had {@code count} more writes acknowledged since the fault began. */
   record Writes(int count) implements EndCondition {
 
-    private static final Pattern FORM = Pattern.compile("([1-9]\\d{0,8})[ -]*writes?");
+    private static final Pattern PATTERN = Pattern.compile("([1-9]\\d{0,8})[ -]*writes?");
 
     @Override
     public String toString() {
@@ -37,12 +37,12 @@ public sealed interface EndCondition {
    * @throws PlanException if {@code text} is not a condition
    */
   static EndCondition parse(String text) {
-    String normal = text.strip().toLowerCase(Locale.ROOT).replaceAll("(?<=\\d)[,_](?=\\d)", "");
-    Matcher writes = Writes.FORM.matcher(normal);
+    String normalized = text.strip().toLowerCase(Locale.ROOT).replaceAll("(?<=\\d)[,_](?=\\d)", "");
+    Matcher writes = Writes.PATTERN.matcher(normalized);
     if (writes.matches()) {
       return new Writes(Integer.parseInt(writes.group(1)));
     }
-    if (normal.equals(new OtherLeader().toString())) {
+    if (normalized.equals(new OtherLeader().toString())) {
       return new OtherLeader();
     }
     throw new PlanException(

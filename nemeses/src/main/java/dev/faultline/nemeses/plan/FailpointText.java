@@ -36,8 +36,8 @@ public record FailpointText(Failpoint failpoint, String node, Duration from, Dur
    * @throws PlanException if it is malformed
    */
   public static FailpointText parse(String text) {
-    List<String> all = List.of(text.strip().split("\\s+"));
-    if (all.size() < 3) {
+    List<String> parts = List.of(text.strip().split("\\s+"));
+    if (parts.size() < 3) {
       throw new PlanException("'" + text + "' needs an action, a timing and a call site", EXAMPLE);
     }
     int call = 1;
@@ -45,60 +45,60 @@ public record FailpointText(Failpoint failpoint, String node, Duration from, Dur
     Duration from = Duration.ZERO;
     Duration duration = DEFAULT_DURATION;
     boolean isOptional = false;
-    for (Iterator<String> words = all.listIterator(3); words.hasNext(); ) {
-      String word = words.next();
-      switch (word) {
-        case "call" -> call = number(value(word, words));
-        case "on" -> node = value(word, words);
-        case "from" -> from = HumanDuration.parse(value(word, words));
-        case "for" -> duration = HumanDuration.parse(value(word, words));
+    for (Iterator<String> tokens = parts.listIterator(3); tokens.hasNext(); ) {
+      String token = tokens.next();
+      switch (token) {
+        case "call" -> call = parseCallNumber(nextValue(token, tokens));
+        case "on" -> node = nextValue(token, tokens);
+        case "from" -> from = HumanDuration.parse(nextValue(token, tokens));
+        case "for" -> duration = HumanDuration.parse(nextValue(token, tokens));
         case "optional" -> isOptional = true;
         default ->
             throw new PlanException(
-                "unknown word '" + word + "' in a failpoint" + NearestName.hint(word, KEYWORDS),
+                "unknown word '" + token + "' in a failpoint" + NearestName.hint(token, KEYWORDS),
                 "The site may be followed by " + String.join(", ", KEYWORDS) + ".");
       }
     }
     Failpoint failpoint =
         new Failpoint(
-            action(all.get(0)),
-            Failpoint.Timing.parse(all.get(1)),
-            SitePattern.parse(all.get(2)),
+            parseAction(parts.get(0)),
+            Failpoint.Timing.parse(parts.get(1)),
+            SitePattern.parse(parts.get(2)),
             call,
             isOptional);
     return new FailpointText(failpoint, node, from, duration);
   }
 
-  private static Failpoint.Action action(String word) {
-    List<String> words =
-        Arrays.stream(Failpoint.Action.values()).map(Failpoint.Action::word).toList();
-    if (!words.contains(word)) {
+  private static Failpoint.Action parseAction(String label) {
+    List<String> labels =
+        Arrays.stream(Failpoint.Action.values()).map(Failpoint.Action::label).toList();
+    if (!labels.contains(label)) {
       throw new PlanException(
-          "unknown action '" + word + "'" + NearestName.hint(word, words),
-          "The actions of a failpoint are " + String.join(", ", words) + ".");
+          "unknown action '" + label + "'" + NearestName.hint(label, labels),
+          "The actions of a failpoint are " + String.join(", ", labels) + ".");
     }
     return Arrays.stream(Failpoint.Action.values())
-        .filter(action -> action.word().equals(word))
+        .filter(action -> action.label().equals(label))
         .findFirst()
         .orElseThrow();
   }
 
-  private static String value(String keyword, Iterator<String> words) {
-    if (!words.hasNext()) {
+  private static String nextValue(String keyword, Iterator<String> tokens) {
+    if (!tokens.hasNext()) {
       throw new PlanException("'" + keyword + "' needs a value", EXAMPLE);
     }
-    return words.next();
+    return tokens.next();
   }
 
-  private static int number(String word) {
-    if (!word.matches("\\d{1,9}")) {
-      throw new PlanException("'" + word + "' is not the number of a call", EXAMPLE);
+  private static int parseCallNumber(String token) {
+    if (!token.matches("\\d{1,9}")) {
+      throw new PlanException("'" + token + "' is not the number of a call", EXAMPLE);
     }
-    return Integer.parseInt(word);
+    return Integer.parseInt(token);
   }
 
   /** Returns the step of a plan that arms this failpoint in a cluster with the given roles. */
-  public FaultStep step(String id, Roles roles) {
+  public FaultStep toStep(String id, Roles roles) {
     List<String> nodes =
         roles.named().stream()
             .filter(role -> role.name().equals(node))
@@ -112,7 +112,10 @@ public record FailpointText(Failpoint failpoint, String node, Duration from, Dur
   @Override
   public String toString() {
     return String.join(
-            " ", failpoint.action().word(), failpoint.timing().word(), failpoint.site().toString())
+            " ",
+            failpoint.action().label(),
+            failpoint.timing().label(),
+            failpoint.site().toString())
         + (failpoint.call() == 1 ? "" : " call " + failpoint.call())
         + (node.isEmpty() ? "" : " on " + node)
         + (from.isZero() ? "" : " from " + HumanDuration.format(from))

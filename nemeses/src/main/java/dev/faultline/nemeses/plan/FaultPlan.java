@@ -64,14 +64,15 @@ public record FaultPlan(List<FaultStep> steps) {
   }
 
   /** Returns the capabilities that a cluster of size {@code nodes} needs to execute this plan. */
-  public Set<Capability> needs(int nodes) {
+  public Set<Capability> requiredCapabilities(int nodes) {
     Set<Capability> needed = EnumSet.noneOf(Capability.class);
-    steps.forEach(step -> needed.addAll(needs(step, nodes)));
+    steps.forEach(step -> needed.addAll(requiredCapabilities(step, nodes)));
     return needed;
   }
 
-  private static Set<Capability> needs(FaultStep step, int nodes) {
-    Set<Capability> needed = step.fault().kind().needs(step.fault().variant(), nodes);
+  private static Set<Capability> requiredCapabilities(FaultStep step, int nodes) {
+    Set<Capability> needed =
+        step.fault().kind().requiredCapabilities(step.fault().variant(), nodes);
     if (waitsForLeader(step)) {
       needed.add(Capability.LEADER);
     }
@@ -133,7 +134,7 @@ public record FaultPlan(List<FaultStep> steps) {
       // member of the original version is left.
       if (kinds().contains(kind) && kinds().contains(StandardFault.MEMBER)) {
         throw new PlanException(
-            kind.word() + " cannot be combined with member", "Test them in separate runs.");
+            kind.label() + " cannot be combined with member", "Test them in separate runs.");
       }
     }
   }
@@ -163,15 +164,15 @@ public record FaultPlan(List<FaultStep> steps) {
       FaultStep step, Set<String> ids, List<String> nodes, SupportedFaults supported) {
     FaultSpec spec = step.fault().spec();
     if (spec.target().isEmpty()) {
-      supported.require(spec, needs(step, nodes.size()));
+      supported.require(spec, requiredCapabilities(step, nodes.size()));
       step.fault().check(nodes);
     } else {
-      List<String> ofTarget = FaultScope.of(spec, supported.roles()).nodes();
+      List<String> targetNodes = FaultScope.of(spec, supported.roles()).nodes();
       supported.require(spec);
       if (waitsForLeader(step)) {
         supported.require(spec, EnumSet.of(Capability.LEADER));
       }
-      step.fault().check(ofTarget);
+      step.fault().check(targetNodes);
     }
     if (spec.kind().isCallFault() && step.until().isPresent()) {
       throw new PlanException(
@@ -199,14 +200,15 @@ public record FaultPlan(List<FaultStep> steps) {
     }
   }
 
-  private static void checkName(String what, String name, String not, Collection<String> known) {
-    if (name.equals(not)) {
+  private static void checkName(
+      String noun, String name, String selfName, Collection<String> known) {
+    if (name.equals(selfName)) {
       throw new PlanException("it waits for itself", "Name another step.");
     }
     if (!known.contains(name)) {
       throw new PlanException(
           "it waits for %s '%s', which does not exist%s"
-              .formatted(what, name, NearestName.hint(name, List.copyOf(known))),
+              .formatted(noun, name, NearestName.hint(name, List.copyOf(known))),
           "Choose one of " + String.join(", ", known) + ".");
     }
   }

@@ -17,12 +17,12 @@ public record FaultStep(
     this(id, trigger, duration, fault, Optional.empty());
   }
 
-  public FaultStep withTrigger(Trigger other) {
-    return new FaultStep(id, other, duration, fault, until);
+  public FaultStep withTrigger(Trigger newTrigger) {
+    return new FaultStep(id, newTrigger, duration, fault, until);
   }
 
-  public FaultStep withDuration(Duration other) {
-    return new FaultStep(id, trigger, other, fault, until);
+  public FaultStep withDuration(Duration newDuration) {
+    return new FaultStep(id, trigger, newDuration, fault, until);
   }
 
   public FaultStep withEnd(EndCondition condition) {

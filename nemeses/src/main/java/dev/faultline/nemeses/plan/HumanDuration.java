@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  */
 public final class HumanDuration {
 
-  private static final Pattern FORM =
+  private static final Pattern PATTERN =
       Pattern.compile("(\\d{1,19}(?:\\.\\d{1,9})?)(ns|us|ms|s|m|h)");
 
   /** Longer numbers are hard to read, so they are formatted as fractional seconds. */
@@ -29,7 +29,7 @@ public final class HumanDuration {
    * @throws PlanException if {@code text} does not have that format
    */
   public static Duration parse(String text) {
-    Matcher matcher = FORM.matcher(text.strip());
+    Matcher matcher = PATTERN.matcher(text.strip());
     if (!matcher.matches()) {
       throw new PlanException(
           "'" + text + "' is not a duration", "Use a number and a unit: 250ms, 12s, 2m.");

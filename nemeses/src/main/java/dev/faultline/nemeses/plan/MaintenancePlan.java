@@ -50,7 +50,7 @@ public final class MaintenancePlan {
   private static final Duration OPERATION_STALL = Duration.ofMillis(700);
 
   /** One in this many faults of a fixed duration is followed by an operation. */
-  private static final int FOLLOWED_ONE_IN = 4;
+  private static final int OPERATION_AFTER_FAULT_ONE_IN = 4;
 
   private static final int QUIET_TIME_TRIES = 20;
 
@@ -102,12 +102,13 @@ public final class MaintenancePlan {
    * room, because a run in which an operation never succeeded proves nothing about it.
    */
   private void addAtRandomTimes() {
-    long gapMillis = Math.max(MIN_GAP_MILLIS, settings.every().toMillis() / 2);
-    long count = Math.max(operations.size(), settings.total().toMillis() * 3 / 4 / gapMillis);
+    long gapMillis = Math.max(MIN_GAP_MILLIS, settings.interval().toMillis() / 2);
+    long count =
+        Math.max(operations.size(), settings.mainPhaseDuration().toMillis() * 3 / 4 / gapMillis);
     for (int i = 0; i < count; i++) {
       boolean isFirst = i < operations.size();
-      Duration time = isFirst ? quietTime() : anyTime();
-      Fault operation = draw(operations.get(i % operations.size()));
+      Duration time = isFirst ? quietTime() : randomTime();
+      Fault operation = generateOperation(operations.get(i % operations.size()));
       add(new Trigger.At(time), TIMEOUT, operation);
       if (!isFirst && !operation.nodes().isEmpty() && random.nextBoolean()) {
         Duration delay =
@@ -121,7 +122,7 @@ public final class MaintenancePlan {
   private void addAfter(FaultStep fault) {
     List<String> nodes = fault.fault().nodes();
     boolean isFarBehind = fault.until().filter(EndCondition.Writes.class::isInstance).isPresent();
-    if (nodes.size() != 1 || !(isFarBehind || random.nextInt(FOLLOWED_ONE_IN) == 0)) {
+    if (nodes.size() != 1 || !(isFarBehind || random.nextInt(OPERATION_AFTER_FAULT_ONE_IN) == 0)) {
       return;
     }
     Trigger.Event start = new Trigger.FaultStopped(fault.id());
@@ -157,8 +158,8 @@ public final class MaintenancePlan {
   }
 
   /** Prefers a named node to the leader, which takes time to look up. */
-  private Fault draw(FaultSpec spec) {
-    return generator.draw(allowsAnyNode(spec) ? new FaultSpec(spec.kind(), Target.ONE) : spec);
+  private Fault generateOperation(FaultSpec spec) {
+    return generator.generate(allowsAnyNode(spec) ? new FaultSpec(spec.kind(), Target.ONE) : spec);
   }
 
   /** Returns whether the user named only the operation, and no variant or target. */
@@ -184,20 +185,20 @@ public final class MaintenancePlan {
   }
 
   /** Returns a time that is neither in the first nor in the last eighth of the main phase. */
-  private Duration anyTime() {
-    long totalMillis = settings.total().toMillis();
+  private Duration randomTime() {
+    long totalMillis = settings.mainPhaseDuration().toMillis();
     return Duration.ofMillis(totalMillis / 8 + random.nextLong(1 + totalMillis * 3 / 4));
   }
 
   private Duration quietTime() {
-    Duration time = anyTime();
-    for (int i = 1; i < QUIET_TIME_TRIES && isDisturbed(time); i++) {
-      time = anyTime();
+    Duration time = randomTime();
+    for (int i = 1; i < QUIET_TIME_TRIES && overlapsFault(time); i++) {
+      time = randomTime();
     }
     return time;
   }
 
-  private boolean isDisturbed(Duration time) {
+  private boolean overlapsFault(Duration time) {
     return faults.stream()
         .anyMatch(step ->
             step.trigger() instanceof Trigger.At(Duration start)

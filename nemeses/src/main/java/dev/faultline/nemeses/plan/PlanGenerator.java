@@ -16,9 +16,9 @@ import java.util.random.RandomGenerator;
  *
  * <p>The main phase begins and ends without faults, so that a run shows the system's normal
  * behavior and its recovery. If the user does not specify the variants of partitions, kills or
- * pauses, the plan begins with an <em>opening</em> of {@link Situation}s that are known to expose
- * bugs, such as an isolated or paused leader, a leader that receives nothing, or a cluster split in
- * half.
+ * pauses, the plan begins with an <em>opening</em> of {@link FaultPattern}s that are known to
+ * expose bugs, such as an isolated or paused leader, a leader that receives nothing, or a cluster
+ * split in half.
  *
  * <p>The rest is random. A fault of each kind starts about once per {@code every} and lasts about
  * {@code duration}, but the rate is limited so that usually at most one is active. Start times are
@@ -46,22 +46,22 @@ public final class PlanGenerator {
    *
    * @param supported the faults that the cluster supports
    * @param kinds the requested faults; an empty list gives an empty plan
-   * @param every the mean interval between the starts of faults of one kind, if {@code duration}
+   * @param interval the mean interval between the starts of faults of one kind, if {@code duration}
    *     leaves room for that
    * @param duration the mean duration of a fault
-   * @param total the duration of the main phase
-   * @param takingTurns whether to include the situation in which a node that was down may become
-   *     leader and must update another that is still down. It is off by default, so that existing
-   *     seeds keep their plans
+   * @param mainPhaseDuration the duration of the main phase
+   * @param includeStaggeredRestarts whether to include the situation in which a node that was down
+   *     may become leader and must update another that is still down. It is off by default, so that
+   *     existing seeds keep their plans
    */
   public record Settings(
       List<String> nodes,
       SupportedFaults supported,
       List<FaultSpec> kinds,
-      Duration every,
+      Duration interval,
       Duration duration,
-      Duration total,
-      boolean takingTurns) {
+      Duration mainPhaseDuration,
+      boolean includeStaggeredRestarts) {
     public Settings {
       nodes = List.copyOf(nodes);
       kinds = List.copyOf(kinds);
@@ -71,21 +71,21 @@ public final class PlanGenerator {
   /**
    * A generated plan, and the faults that did not fit into it.
    *
-   * @param leftOut the requested kinds for which the main phase is too short; usually none
+   * @param omitted the requested kinds for which the main phase is too short; usually none
    */
-  public record Drawn(FaultPlan plan, List<FaultSpec> leftOut) {}
+  public record GeneratedPlan(FaultPlan plan, List<FaultSpec> omitted) {}
 
   private final RandomGenerator random;
   private final Settings settings;
-  private final FaultGenerator faults;
+  private final FaultGenerator faultGenerator;
   private final long endNanos;
   private final List<FaultStep> steps = new ArrayList<>();
 
   private PlanGenerator(RandomGenerator random, Settings settings) {
     this.random = random;
     this.settings = settings;
-    this.faults = new FaultGenerator(random, settings.nodes(), settings.supported());
-    long total = settings.total().toNanos();
+    this.faultGenerator = new FaultGenerator(random, settings.nodes(), settings.supported());
+    long total = settings.mainPhaseDuration().toNanos();
     this.endNanos = total - Math.min(total / 8, Duration.ofSeconds(5).toNanos());
   }
 
@@ -95,65 +95,69 @@ public final class PlanGenerator {
    * @throws PlanException if {@code every}, {@code duration} or {@code total} is not positive, or
    *     if the cluster does not support a requested kind
    */
-  public static Drawn draw(RandomGenerator random, Settings settings) {
-    requirePositive("--every", settings.every());
+  public static GeneratedPlan generate(RandomGenerator random, Settings settings) {
+    requirePositive("--every", settings.interval());
     requirePositive("--fault-duration", settings.duration());
-    requirePositive("--duration", settings.total());
+    requirePositive("--duration", settings.mainPhaseDuration());
     settings.kinds().forEach(settings.supported()::require);
-    return new PlanGenerator(random, settings).draw();
+    return new PlanGenerator(random, settings).generate();
   }
 
-  private Drawn draw() {
+  private GeneratedPlan generate() {
     List<FaultSpec> kinds = settings.kinds();
     if (kinds.isEmpty()) {
-      return new Drawn(FaultPlan.EMPTY, List.of());
+      return new GeneratedPlan(FaultPlan.EMPTY, List.of());
     }
-    long total = settings.total().toNanos();
+    long total = settings.mainPhaseDuration().toNanos();
     long leadIn =
-        Math.min(Math.min(total / 8, settings.every().toNanos()), Duration.ofSeconds(5).toNanos());
+        Math.min(
+            Math.min(total / 8, settings.interval().toNanos()), Duration.ofSeconds(5).toNanos());
     long openingNanos = leadIn / 2; // Another situation is worth more than a longer lead-in.
     List<FaultSpec> missing = new ArrayList<>(kinds);
-    List<Situation> opening =
-        Situation.opening(
+    List<FaultPattern> opening =
+        FaultPattern.chooseOpening(
             random,
             kinds,
             settings.supported(),
-            settings.takingTurns(),
-            this::slot,
+            settings.includeStaggeredRestarts(),
+            this::slotNanos,
             endNanos - openingNanos);
     if (opening.isEmpty()) {
       addRandomFaults(leadIn, kinds.size(), missing);
     } else {
       missing.clear();
-      addRandomFaults(open(opening, openingNanos), 0, missing);
+      addRandomFaults(addOpening(opening, openingNanos), 0, missing);
     }
-    return new Drawn(new FaultPlan(numbered()), missing);
+    return new GeneratedPlan(new FaultPlan(numberedSteps()), missing);
   }
 
   /**
    * Returns the time in nanoseconds that a situation of the opening takes at the requested rate.
    */
-  private long slot(Situation situation) {
+  private long slotNanos(FaultPattern situation) {
     return Math.max(
-        settings.every().toNanos() / settings.kinds().size(),
-        (long) (situation.length() * settings.duration().toNanos()));
+        settings.interval().toNanos() / settings.kinds().size(),
+        (long) (situation.lengthFactor() * settings.duration().toNanos()));
   }
 
   /**
    * Adds the opening's faults and returns the time at which it ends. Spare time is distributed at
    * random.
    */
-  private long open(List<Situation> situations, long beginNanos) {
-    long spare = endNanos - beginNanos - situations.stream().mapToLong(this::slot).sum();
-    long stay = settings.duration().toNanos();
+  private long addOpening(List<FaultPattern> situations, long beginNanos) {
+    long spare = endNanos - beginNanos - situations.stream().mapToLong(this::slotNanos).sum();
+    long lengthNanos = settings.duration().toNanos();
     long now = beginNanos;
-    for (Situation situation : situations) {
-      long slot = slot(situation);
+    for (FaultPattern situation : situations) {
+      long slot = slotNanos(situation);
       now += random.nextLong(1 + Math.min(spare / situations.size(), slot / 4));
-      List<Fault> drawn = situation.draw(faults, settings.nodes());
-      for (int i = 0; i < drawn.size(); i++) {
-        Situation.Part part = situation.parts().get(i);
-        add(now + (long) (part.begins() * stay), (long) (part.stays() * stay), drawn.get(i));
+      List<Fault> generated = situation.generateFaults(faultGenerator, settings.nodes());
+      for (int i = 0; i < generated.size(); i++) {
+        FaultPattern.Part part = situation.parts().get(i);
+        add(
+            now + (long) (part.startFactor() * lengthNanos),
+            (long) (part.durationFactor() * lengthNanos),
+            generated.get(i));
       }
       now += slot;
     }
@@ -166,35 +170,37 @@ public final class PlanGenerator {
    * @param missing the requested faults that have not been scheduled yet; scheduled ones are
    *     removed from it
    */
-  private void addRandomFaults(long beginNanos, int firstRound, List<FaultSpec> missing) {
+  private void addRandomFaults(long beginNanos, int soloFaultCount, List<FaultSpec> missing) {
     List<FaultSpec> kinds = settings.kinds();
     long usable = endNanos - MIN_DURATION.toNanos() - beginNanos;
-    long gap = paceNanos();
-    if (firstRound > 0) {
+    long gap = gapNanos();
+    if (soloFaultCount > 0) {
       // Jitter delays a fault by at most a quarter of the gap, so this margin lets all kinds fit.
       gap = Math.min(gap, usable * 4 / (4L * kinds.size() + 1));
     }
     if (gap < MIN_GAP.toNanos()) {
-      gap = Math.min(settings.every().toNanos(), MIN_GAP.toNanos());
+      gap = Math.min(settings.interval().toNanos(), MIN_GAP.toNanos());
     }
-    List<FaultSpec> deck = new ArrayList<>();
+    List<FaultSpec> remainingKinds = new ArrayList<>();
     for (int i = 0; i * gap <= usable; i++) {
       long start = beginNanos + i * gap + random.nextLong(Math.max(1, gap / 4));
-      boolean alone = i < firstRound;
+      boolean alone = i < soloFaultCount;
       if (start > beginNanos + usable || (!alone && isTooLate(start))) {
         break;
       }
-      FaultSpec spec = deal(deck);
+      FaultSpec spec = takeRandomKind(remainingKinds);
       missing.remove(spec);
       // The next fault starts at least three quarters of a gap later.
-      long stay = alone ? Math.min(stay(), gap * 5 / 8) : stay();
-      add(start, stay, faults.draw(spec));
+      long lengthNanos =
+          alone ? Math.min(randomDurationNanos(), gap * 5 / 8) : randomDurationNanos();
+      add(start, lengthNanos, faultGenerator.generate(spec));
       if (!alone && kinds.size() > 1 && i % 3 == 2) {
-        long later = start + stay / 4 + random.nextLong(Math.max(1, stay / 2));
-        if (!isTooLate(later)) {
-          FaultSpec companion = other(spec);
+        long companionStart =
+            start + lengthNanos / 4 + random.nextLong(Math.max(1, lengthNanos / 2));
+        if (!isTooLate(companionStart)) {
+          FaultSpec companion = randomKindExcept(spec);
           missing.remove(companion);
-          add(later, stay(), faults.draw(companion));
+          add(companionStart, randomDurationNanos(), faultGenerator.generate(companion));
         }
       }
     }
@@ -204,10 +210,10 @@ public final class PlanGenerator {
    * Returns the interval between fault starts. Ideally each kind starts once per {@code every}. The
    * interval is lengthened to keep faults apart, but never beyond {@code every}.
    */
-  private long paceNanos() {
-    long every = settings.every().toNanos();
-    long apart = settings.duration().toNanos() * 5 / 4;
-    return Math.min(every, Math.max(every / settings.kinds().size(), apart));
+  private long gapNanos() {
+    long interval = settings.interval().toNanos();
+    long nonOverlappingGap = settings.duration().toNanos() * 5 / 4;
+    return Math.min(interval, Math.max(interval / settings.kinds().size(), nonOverlappingGap));
   }
 
   /**
@@ -220,33 +226,39 @@ public final class PlanGenerator {
   }
 
   /** Returns a random fault duration between 75% and 125% of the requested one. */
-  private long stay() {
-    long asked = settings.duration().toNanos();
-    return asked * 3 / 4 + random.nextLong(Math.max(1, asked / 2));
+  private long randomDurationNanos() {
+    long requestedNanos = settings.duration().toNanos();
+    return requestedNanos * 3 / 4 + random.nextLong(Math.max(1, requestedNanos / 2));
   }
 
-  private FaultSpec deal(List<FaultSpec> deck) {
-    if (deck.isEmpty()) {
-      deck.addAll(settings.kinds());
+  private FaultSpec takeRandomKind(List<FaultSpec> remainingKinds) {
+    if (remainingKinds.isEmpty()) {
+      remainingKinds.addAll(settings.kinds());
     }
-    return deck.remove(random.nextInt(deck.size()));
+    return remainingKinds.remove(random.nextInt(remainingKinds.size()));
   }
 
-  private FaultSpec other(FaultSpec not) {
+  private FaultSpec randomKindExcept(FaultSpec excluded) {
     List<FaultSpec> others = new ArrayList<>(settings.kinds());
-    others.remove(not);
+    others.remove(excluded);
     return others.get(random.nextInt(others.size()));
   }
 
   private void add(long startNanos, long durationNanos, Fault fault) {
-    long stay = Math.max(MIN_DURATION.toNanos(), Math.min(durationNanos, endNanos - startNanos));
-    steps.add(new FaultStep("", new Trigger.At(millis(startNanos)), millis(stay), fault));
+    long lengthNanos =
+        Math.max(MIN_DURATION.toNanos(), Math.min(durationNanos, endNanos - startNanos));
+    steps.add(
+        new FaultStep(
+            "",
+            new Trigger.At(truncateToMillis(startNanos)),
+            truncateToMillis(lengthNanos),
+            fault));
   }
 
   /** Returns the steps sorted by start time, with ids assigned in that order. */
-  private List<FaultStep> numbered() {
+  private List<FaultStep> numberedSteps() {
     List<FaultStep> inOrder = new ArrayList<>(steps);
-    inOrder.sort(Comparator.comparing(step -> ((Trigger.At) step.trigger()).sinceBegin()));
+    inOrder.sort(Comparator.comparing(step -> ((Trigger.At) step.trigger()).sinceStart()));
     List<FaultStep> numbered = new ArrayList<>();
     for (FaultStep step : inOrder) {
       numbered.add(
@@ -257,7 +269,7 @@ public final class PlanGenerator {
   }
 
   /** Rounds down to whole milliseconds, which are easy to read and retype. */
-  private static Duration millis(long nanos) {
+  private static Duration truncateToMillis(long nanos) {
     return Duration.ofMillis(nanos / 1_000_000);
   }
 

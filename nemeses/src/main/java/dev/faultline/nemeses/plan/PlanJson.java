@@ -44,24 +44,25 @@ public final class PlanJson {
           .build();
 
   /** The JSON representation of a plan. */
-  private record PlanForm(@Nullable Integer version, @Nullable List<@Nullable StepForm> steps) {}
+  private record SerializedPlan(
+      @Nullable Integer version, @Nullable List<@Nullable SerializedStep> steps) {}
 
   public String write(FaultPlan plan) {
-    return MAPPER.writeValueAsString(form(plan)) + "\n";
+    return MAPPER.writeValueAsString(toSerialized(plan)) + "\n";
   }
 
-  private static PlanForm form(FaultPlan plan) {
-    List<@Nullable StepForm> steps = new ArrayList<>();
-    plan.steps().forEach(step -> steps.add(StepForm.of(step)));
-    return new PlanForm(VERSION, steps);
+  private static SerializedPlan toSerialized(FaultPlan plan) {
+    List<@Nullable SerializedStep> steps = new ArrayList<>();
+    plan.steps().forEach(step -> steps.add(SerializedStep.of(step)));
+    return new SerializedPlan(VERSION, steps);
   }
 
   /** Writes a plan on a single line, for use in a command. */
-  public String writeInLine(FaultPlan plan) {
+  public String writeSingleLine(FaultPlan plan) {
     return MAPPER
         .writer()
         .without(SerializationFeature.INDENT_OUTPUT)
-        .writeValueAsString(form(plan));
+        .writeValueAsString(toSerialized(plan));
   }
 
   /**
@@ -70,9 +71,9 @@ public final class PlanJson {
    * @throws PlanException if the text is not a valid plan; the message gives the location
    */
   public FaultPlan read(String json, String source) {
-    PlanForm form;
+    SerializedPlan serialized;
     try {
-      form = MAPPER.readValue(json, PlanForm.class);
+      serialized = MAPPER.readValue(json, SerializedPlan.class);
     } catch (UnrecognizedPropertyException e) {
       List<String> known =
           Objects.requireNonNullElse(e.getKnownPropertyIds(), List.of()).stream()
@@ -92,19 +93,19 @@ public final class PlanJson {
           "Correct the file, or generate a new plan.");
     }
     // Jackson gives null for the text "null".
-    if (form == null || form.version() == null || form.version() != VERSION) {
+    if (serialized == null || serialized.version() == null || serialized.version() != VERSION) {
       throw new PlanException(
           source + ": a plan must contain \"version\": " + VERSION,
           "If it was written by a newer release, use that release.");
     }
     List<FaultStep> steps = new ArrayList<>();
-    for (@Nullable StepForm step :
-        Objects.requireNonNullElse(form.steps(), List.<@Nullable StepForm>of())) {
-      String where = source + ": step " + (steps.size() + 1);
+    for (@Nullable SerializedStep step :
+        Objects.requireNonNullElse(serialized.steps(), List.<@Nullable SerializedStep>of())) {
+      String stepLocation = source + ": step " + (steps.size() + 1);
       if (step == null) {
-        throw new PlanException(where + " is null", "Remove it.");
+        throw new PlanException(stepLocation + " is null", "Remove it.");
       }
-      steps.add(step.step(where));
+      steps.add(step.step(stepLocation));
     }
     return new FaultPlan(steps);
   }

@@ -9,9 +9,9 @@ public sealed interface Trigger {
   /**
    * Starts a step at a fixed time.
    *
-   * @param sinceBegin the time since the start of the main phase
+   * @param sinceStart the time since the start of the main phase
    */
-  record At(Duration sinceBegin) implements Trigger {}
+  record At(Duration sinceStart) implements Trigger {}
 
   /** Starts a step once, {@code delay} after the first occurrence of {@code event}. */
   record After(Event event, Duration delay) implements Trigger {}

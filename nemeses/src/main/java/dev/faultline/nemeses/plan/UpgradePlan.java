@@ -27,7 +27,7 @@ public final class UpgradePlan {
     FULL;
 
     /** Returns the name that users write. */
-    public String word() {
+    public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -51,14 +51,14 @@ public final class UpgradePlan {
    * Returns {@code plan} with a rolling upgrade of {@code nodes}. The same random numbers give the
    * same steps.
    *
-   * @param total the duration of the main phase
+   * @param mainPhaseDuration the duration of the main phase
    * @throws PlanException if a mixed cluster is to be rolled back, but there is only one node
    */
   public static FaultPlan addTo(
       FaultPlan plan,
       List<String> nodes,
       Rollback rollback,
-      Duration total,
+      Duration mainPhaseDuration,
       RandomGenerator random) {
     if (rollback == Rollback.MIXED && nodes.size() < 2) {
       throw new PlanException(
@@ -67,22 +67,23 @@ public final class UpgradePlan {
     }
     UpgradePlan upgrade = new UpgradePlan();
     if (rollback == Rollback.MIXED) {
-      List<String> some = shuffled(nodes, random).subList(0, random.nextInt(1, nodes.size()));
-      upgrade.restart(some, UpgradeShape.FORWARD);
+      List<String> rolledBackNodes =
+          shuffled(nodes, random).subList(0, random.nextInt(1, nodes.size()));
+      upgrade.restart(rolledBackNodes, UpgradeShape.FORWARD);
       upgrade.pause();
-      upgrade.restart(shuffled(some, random), UpgradeShape.ROLLBACK);
+      upgrade.restart(shuffled(rolledBackNodes, random), UpgradeShape.ROLLBACK);
     }
     List<String> order = shuffled(nodes, random);
-    int first = random.nextInt(1, Math.max(2, nodes.size()));
-    upgrade.restart(order.subList(0, first), UpgradeShape.FORWARD);
+    int firstBatchSize = random.nextInt(1, Math.max(2, nodes.size()));
+    upgrade.restart(order.subList(0, firstBatchSize), UpgradeShape.FORWARD);
     upgrade.pause();
-    upgrade.restart(order.subList(first, order.size()), UpgradeShape.FORWARD);
+    upgrade.restart(order.subList(firstBatchSize, order.size()), UpgradeShape.FORWARD);
     if (rollback == Rollback.FULL) {
       upgrade.pause();
       upgrade.restart(shuffled(nodes, random), UpgradeShape.ROLLBACK);
     }
     List<FaultStep> steps = new ArrayList<>(plan.steps());
-    steps.addAll(upgrade.steps(total, random));
+    steps.addAll(upgrade.steps(mainPhaseDuration, random));
     return new FaultPlan(steps);
   }
 
@@ -103,8 +104,8 @@ public final class UpgradePlan {
     nextSlot += PAUSE_SLOTS;
   }
 
-  private List<FaultStep> steps(Duration total, RandomGenerator random) {
-    long slotMillis = total.toMillis() / (nextSlot + 1);
+  private List<FaultStep> steps(Duration mainPhaseDuration, RandomGenerator random) {
+    long slotMillis = mainPhaseDuration.toMillis() / (nextSlot + 1);
     long maxDownMillis = Math.clamp(slotMillis / 3, MIN_DOWN_MILLIS, MAX_DOWN_MILLIS);
     List<FaultStep> steps = new ArrayList<>();
     for (int i = 0; i < restarts.size(); i++) {

@@ -71,8 +71,8 @@ class ActiveFaultsTest {
     assertThat(both.condition("n1")).isEqualTo(NodeCondition.DOWN);
     ActiveFaults started = both.without("k");
     assertThat(started.condition("n1")).isEqualTo(NodeCondition.RUNNING);
-    assertThat(started.answers("n1")).isFalse();
-    assertThat(started.answers("n2")).isTrue();
+    assertThat(started.shouldRespond("n1")).isFalse();
+    assertThat(started.shouldRespond("n2")).isTrue();
     assertThat(started.links()).isEmpty();
     assertThat(both.without("d").disconnected("n1")).isFalse();
     assertThat(disconnect.observedLinks(NODES)).hasSize(8).contains(LINK);
@@ -110,7 +110,7 @@ class ActiveFaultsTest {
     List<ActiveFault> faults = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       StandardFault kind = kinds.get(random.nextInt(kinds.size()));
-      faults.add(active("f" + i, drawer.draw(FaultSpec.parse(kind.word()))));
+      faults.add(active("f" + i, drawer.generate(FaultSpec.parse(kind.label()))));
     }
     ActiveFaults kept = ActiveFaults.NONE;
     for (ActiveFault fault : faults.subList(0, 4)) {
@@ -177,8 +177,8 @@ class ActiveFaultsTest {
   void clocksSufferTheWorstOfAllWhicheverCameFirst() {
     ActiveFault ahead = clock("a", ClockShape.OFFSET, ClockState.ahead(Duration.ofSeconds(3)));
     ActiveFault behind = clock("b", ClockShape.OFFSET, ClockState.ahead(Duration.ofSeconds(-9)));
-    ActiveFault slow = clock("s", ClockShape.RATE, ClockState.going(0.5));
-    ActiveFault fast = clock("f", ClockShape.RATE, ClockState.going(1.5));
+    ActiveFault slow = clock("s", ClockShape.RATE, ClockState.runningAt(0.5));
+    ActiveFault fast = clock("f", ClockShape.RATE, ClockState.runningAt(1.5));
     ClockState worst = new ClockState(Duration.ofSeconds(-9), Duration.ZERO, 0.5);
     assertThat(ActiveFaults.NONE.with(ahead).with(behind).with(slow).with(fast).clock("n1"))
         .isEqualTo(worst);
@@ -186,7 +186,7 @@ class ActiveFaultsTest {
         .isEqualTo(worst);
     assertThat(ActiveFaults.NONE.with(ahead).with(slow).without("s").clock("n1"))
         .isEqualTo(ClockState.ahead(Duration.ofSeconds(3)));
-    assertThat(ActiveFaults.NONE.with(ahead).clock("n2")).isEqualTo(ClockState.RIGHT);
+    assertThat(ActiveFaults.NONE.with(ahead).clock("n2")).isEqualTo(ClockState.NORMAL);
   }
 
   private static ActiveFault clock(String id, ClockShape shape, ClockState state) {

@@ -30,7 +30,7 @@ class FaultSpecTest {
     FaultGenerator drawer =
         new FaultGenerator(new Random(1), List.of("n1", "n2", "n3", "n4", "n5"), ANY);
     for (String name : FaultSpec.names()) {
-      assertThat(drawer.draw(FaultSpec.parse(name)).name()).startsWith(name);
+      assertThat(drawer.generate(FaultSpec.parse(name)).name()).startsWith(name);
     }
   }
 

@@ -33,7 +33,7 @@ class PartitionShapeTest {
             new SplittableRandom(seed),
             nodes,
             new SupportedFaults(nodes.size(), EnumSet.allOf(Capability.class)));
-    Fault fault = drawer.draw(FaultSpec.parse("partition:" + shape.word()));
+    Fault fault = drawer.generate(FaultSpec.parse("partition:" + shape.label()));
     return fault.resolve("f1", nodes, "n2").links().keySet();
   }
 
@@ -139,7 +139,7 @@ class PartitionShapeTest {
                 new SplittableRandom(1),
                 FIVE,
                 new SupportedFaults(5, EnumSet.allOf(Capability.class)))
-            .draw(FaultSpec.parse("partition:lagging-leader"));
+            .generate(FaultSpec.parse("partition:lagging-leader"));
     Map<Link, LinkState> links = fault.resolve("f1", FIVE, "n2").links();
     assertThat(links.keySet())
         .containsExactlyInAnyOrder(

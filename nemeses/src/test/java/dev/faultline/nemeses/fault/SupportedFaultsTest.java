@@ -51,7 +51,8 @@ class SupportedFaultsTest {
     SupportedFaults bereft = without(nodes, needed);
     assertThatThrownBy(() -> bereft.require(spec))
         .isInstanceOf(PlanException.class)
-        .hasMessage(name + " needs a cluster that can " + needed.words() + "; this one cannot");
+        .hasMessage(
+            name + " needs a cluster that can " + needed.description() + "; this one cannot");
     assertThatCode(() -> new SupportedFaults(nodes, Set.of(needed)).require(spec))
         .doesNotThrowAnyException();
   }
@@ -77,10 +78,10 @@ class SupportedFaultsTest {
     Fault fault =
         new FaultGenerator(
                 new SplittableRandom(1), List.of("n1", "n2", "n3"), new SupportedFaults(3, ALL))
-            .draw(FaultSpec.parse("disk:stall-leader"));
-    assertThat(fault.resolve("f1", List.of("n1", "n2", "n3"), "n2").withDiskFaults())
+            .generate(FaultSpec.parse("disk:stall-leader"));
+    assertThat(fault.resolve("f1", List.of("n1", "n2", "n3"), "n2").diskFaultNodes())
         .containsExactly("n2");
-    assertThat(fault.disk().syncDelay()).isEqualTo(DiskState.STANDSTILL);
+    assertThat(fault.disk().syncDelay()).isEqualTo(DiskState.STALL_DELAY);
   }
 
   @Test
@@ -111,7 +112,8 @@ class SupportedFaultsTest {
     FaultSpec spec = FaultSpec.parse("kill:all-but-one");
     List<String> nodes = List.of("n1", "n2", "n3", "n4", "n5");
     Fault fault =
-        new FaultGenerator(new SplittableRandom(1), nodes, new SupportedFaults(5, ALL)).draw(spec);
+        new FaultGenerator(new SplittableRandom(1), nodes, new SupportedFaults(5, ALL))
+            .generate(spec);
     assertThat(fault.resolve("f1", nodes, null).halted()).hasSize(4).isSubsetOf(nodes);
     assertThat(new SupportedFaults(2, ALL).includes(spec)).isFalse();
   }
@@ -126,7 +128,7 @@ class SupportedFaultsTest {
               new SplittableRandom(seed),
               List.of("n1", "n2", "n3"),
               new SupportedFaults(3, packetsOnly));
-      drawn.add(drawer.draw(FaultSpec.parse("partition")).variant().word());
+      drawn.add(drawer.generate(FaultSpec.parse("partition")).variant().label());
     }
     assertThat(drawn)
         .containsExactlyInAnyOrder(
@@ -161,8 +163,8 @@ class SupportedFaultsTest {
     List<String> nodes = List.of("n1", "n2", "n3", "n4", "n5");
     for (long seed = 0; seed < 20; seed++) {
       FaultGenerator drawer = new FaultGenerator(new SplittableRandom(seed), nodes, WITH_OWN);
-      assertThat(drawer.draw(FaultSpec.parse("stop")).name()).isEqualTo("stop:one");
-      assertThat(drawer.draw(FaultSpec.parse("backup")).name()).isEqualTo("backup:all");
+      assertThat(drawer.generate(FaultSpec.parse("stop")).name()).isEqualTo("stop:one");
+      assertThat(drawer.generate(FaultSpec.parse("backup")).name()).isEqualTo("backup:all");
     }
     assertThat(WITH_OWN.names()).containsSubsequence("stop", "backup").doesNotContain("freeze");
   }

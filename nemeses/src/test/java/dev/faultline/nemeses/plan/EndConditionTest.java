@@ -35,8 +35,8 @@ class EndConditionTest {
 
   @Test
   void waitingForAnotherLeaderNeedsASystemThatReportsIt() {
-    assertThat(planUntil("other-leader").needs(3)).contains(Capability.LEADER);
-    assertThat(planUntil("9 writes").needs(3)).doesNotContain(Capability.LEADER);
+    assertThat(planUntil("other-leader").requiredCapabilities(3)).contains(Capability.LEADER);
+    assertThat(planUntil("9 writes").requiredCapabilities(3)).doesNotContain(Capability.LEADER);
   }
 
   private static FaultPlan planUntil(String condition) {

@@ -16,7 +16,7 @@ class FailpointTextTest {
 
   private static FaultPlan plan(String text) {
     return new FaultPlan(
-        List.of(FailpointText.parse(text).step("p1", Roles.single(List.of("n1", "n2")))));
+        List.of(FailpointText.parse(text).toStep("p1", Roles.single(List.of("n1", "n2")))));
   }
 
   @ParameterizedTest
@@ -44,7 +44,7 @@ class FailpointTextTest {
     assertThat(FailpointText.parse(text)).hasToString(text);
     PlanJson json = new PlanJson();
     assertThat(json.read(json.write(plan(text)), "plan")).isEqualTo(plan(text));
-    assertThat(json.read(json.writeInLine(plan(text)), "plan")).isEqualTo(plan(text));
+    assertThat(json.read(json.writeSingleLine(plan(text)), "plan")).isEqualTo(plan(text));
   }
 
   @ParameterizedTest

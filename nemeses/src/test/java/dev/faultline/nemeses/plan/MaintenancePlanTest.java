@@ -45,7 +45,7 @@ class MaintenancePlanTest {
             Duration.ofSeconds(10),
             false);
     FaultPlan faults =
-        change.apply(PlanGenerator.draw(new SplittableRandom(seed), settings).plan());
+        change.apply(PlanGenerator.generate(new SplittableRandom(seed), settings).plan());
     FaultPlan all =
         MaintenancePlan.addTo(
             faults,
@@ -78,7 +78,7 @@ class MaintenancePlanTest {
   }
 
   private static long startMillis(FaultStep step) {
-    return ((Trigger.At) step.trigger()).sinceBegin().toMillis();
+    return ((Trigger.At) step.trigger()).sinceStart().toMillis();
   }
 
   @ParameterizedTest

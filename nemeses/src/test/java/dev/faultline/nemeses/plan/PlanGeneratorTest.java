@@ -38,12 +38,12 @@ class PlanGeneratorTest {
         false);
   }
 
-  private static PlanGenerator.Drawn draw(long seed, PlanGenerator.Settings settings) {
-    return PlanGenerator.draw(new SplittableRandom(seed), settings);
+  private static PlanGenerator.GeneratedPlan draw(long seed, PlanGenerator.Settings settings) {
+    return PlanGenerator.generate(new SplittableRandom(seed), settings);
   }
 
   private static Duration start(FaultStep step) {
-    return ((Trigger.At) step.trigger()).sinceBegin();
+    return ((Trigger.At) step.trigger()).sinceStart();
   }
 
   @Test
@@ -59,9 +59,9 @@ class PlanGeneratorTest {
     for (int total : new int[] {10, 20, 60, 300}) {
       for (long seed = 0; seed < 25; seed++) {
         PlanGenerator.Settings settings = settings(nodes, EVERY_KIND, total);
-        PlanGenerator.Drawn drawn = draw(seed, settings);
+        PlanGenerator.GeneratedPlan drawn = draw(seed, settings);
         drawn.plan().check(settings.nodes(), settings.supported());
-        assertThat(drawn.leftOut()).isEmpty();
+        assertThat(drawn.omitted()).isEmpty();
         assertThat(drawn.plan().kinds())
             .containsExactlyInAnyOrderElementsOf(
                 settings.kinds().stream().map(FaultSpec::kind).toList());
@@ -70,11 +70,15 @@ class PlanGeneratorTest {
           assertThat(start(step).plus(step.duration()))
               .isLessThanOrEqualTo(
                   settings
-                      .total()
+                      .mainPhaseDuration()
                       .minus(
-                          settings.total().dividedBy(13).compareTo(Duration.ofSeconds(4)) > 0
+                          settings
+                                      .mainPhaseDuration()
+                                      .dividedBy(13)
+                                      .compareTo(Duration.ofSeconds(4))
+                                  > 0
                               ? Duration.ofSeconds(4)
-                              : settings.total().dividedBy(13)));
+                              : settings.mainPhaseDuration().dividedBy(13)));
         }
       }
     }
@@ -95,10 +99,10 @@ class PlanGeneratorTest {
 
   @Test
   void reportsTheKindsThatDoNotFit() {
-    PlanGenerator.Drawn drawn = draw(1, settings(5, EVERY_KIND, 2));
-    assertThat(drawn.leftOut()).isNotEmpty();
+    PlanGenerator.GeneratedPlan drawn = draw(1, settings(5, EVERY_KIND, 2));
+    assertThat(drawn.omitted()).isNotEmpty();
     assertThat(drawn.plan().steps()).isNotEmpty();
-    assertThat(drawn.leftOut().size() + drawn.plan().kinds().size())
+    assertThat(drawn.omitted().size() + drawn.plan().kinds().size())
         .isEqualTo(EVERY_KIND.split(",", -1).length);
   }
 
@@ -131,9 +135,9 @@ class PlanGeneratorTest {
             all.nodes(),
             new SupportedFaults(5, leaderless),
             all.kinds(),
-            all.every(),
+            all.interval(),
             all.duration(),
-            all.total(),
+            all.mainPhaseDuration(),
             false);
     for (long seed = 0; seed < 20; seed++) {
       draw(seed, settings).plan().check(settings.nodes(), settings.supported());
@@ -148,9 +152,9 @@ class PlanGeneratorTest {
             all.nodes(),
             new SupportedFaults(5, Set.of(Capability.CUT)),
             all.kinds(),
-            all.every(),
+            all.interval(),
             all.duration(),
-            all.total(),
+            all.mainPhaseDuration(),
             false);
     assertThatThrownBy(() -> draw(1, settings))
         .isInstanceOf(PlanException.class)
@@ -228,9 +232,9 @@ class PlanGeneratorTest {
             kills.nodes(),
             kills.supported(),
             kills.kinds(),
-            kills.every(),
+            kills.interval(),
             kills.duration(),
-            kills.total(),
+            kills.mainPhaseDuration(),
             true);
     for (long seed = 0; seed < 100; seed++) {
       List<FaultStep> steps = draw(seed, takingTurns).plan().steps();
@@ -264,7 +268,7 @@ class PlanGeneratorTest {
             all.kinds(),
             Duration.ofSeconds(20),
             Duration.ofSeconds(2),
-            all.total(),
+            all.mainPhaseDuration(),
             false);
     List<FaultStep> steps = draw(1, rare).plan().steps();
     for (FaultKind kind : List.of(StandardFault.SLOW, StandardFault.KILL)) {
@@ -283,7 +287,7 @@ class PlanGeneratorTest {
             all.kinds(),
             Duration.ofSeconds(8),
             Duration.ofSeconds(4),
-            all.total(),
+            all.mainPhaseDuration(),
             false);
     // One in five seconds, and a companion for every third.
     assertThat(draw(1, crowded).plan().steps()).hasSizeBetween(110, 170);

@@ -41,7 +41,7 @@ class PlanJsonTest {
   void everyDrawnPlanIsReadBackAsItself() {
     for (long seed = 0; seed < 50; seed++) {
       FaultPlan plan =
-          PlanGenerator.draw(
+          PlanGenerator.generate(
                   new SplittableRandom(seed),
                   new PlanGenerator.Settings(
                       NODES,
@@ -136,7 +136,7 @@ class PlanJsonTest {
                 List.of("n4", "n1"),
                 ""),
             new Fault(
-                new SkewClock(ClockShape.RATE, ClockState.going(1.5)),
+                new SkewClock(ClockShape.RATE, ClockState.runningAt(1.5)),
                 ClockShape.RATE,
                 List.of("n1"),
                 ""));

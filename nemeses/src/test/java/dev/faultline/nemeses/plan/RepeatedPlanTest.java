@@ -89,7 +89,7 @@ class RepeatedPlanTest {
       long seed, int nodes, String faults, Set<Capability> capabilities, int seconds) {
     List<String> names = IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();
     return json.write(
-        PlanGenerator.draw(
+        PlanGenerator.generate(
                 new SplittableRandom(seed),
                 new PlanGenerator.Settings(
                     names,

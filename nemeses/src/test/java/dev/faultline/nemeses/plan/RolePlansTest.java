@@ -51,7 +51,7 @@ class RolePlansTest {
     List<ActiveFault> faults = new ArrayList<>();
     for (int seed = 0; seed < 10; seed++) {
       FaultPlan plan =
-          PlanGenerator.draw(
+          PlanGenerator.generate(
                   new SplittableRandom(seed),
                   new PlanGenerator.Settings(
                       roles.nodes(),

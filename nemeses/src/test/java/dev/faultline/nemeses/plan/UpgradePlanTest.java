@@ -34,7 +34,7 @@ class UpgradePlanTest {
     List<Integer> counts = new ArrayList<>();
     Duration previous = Duration.ZERO;
     for (FaultStep step : plan.steps()) {
-      Duration at = ((Trigger.At) step.trigger()).sinceBegin();
+      Duration at = ((Trigger.At) step.trigger()).sinceStart();
       assertThat(at).isStrictlyBetween(previous, TOTAL);
       previous = at.plus(step.duration());
       String node = step.fault().nodes().getFirst();

@@ -47,7 +47,7 @@ public record Campaign(
     @Nullable Instant ended,
     @Nullable Long budgetNanos,
     Shard shard,
-    List<Cell> cells,
+    List<CampaignCell> cells,
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(Include.NON_EMPTY)
@@ -77,8 +77,8 @@ public record Campaign(
   }
 
   /** Returns the cells of this shard, in the order in which they are run. */
-  public List<Cell> shardCells() {
-    if (shard.whole()) {
+  public List<CampaignCell> shardCells() {
+    if (shard.unsharded()) {
       return cells;
     }
     Set<String> shardNames = shard.names(cells);
@@ -89,24 +89,24 @@ public record Campaign(
     return outcomes(cells);
   }
 
-  static List<RunOutcome> outcomes(List<Cell> some) {
-    return some.stream().map(Cell::outcome).filter(Objects::nonNull).toList();
+  static List<RunOutcome> outcomes(List<CampaignCell> selectedCells) {
+    return selectedCells.stream().map(CampaignCell::outcome).filter(Objects::nonNull).toList();
   }
 
-  public Campaign with(Cell cell) {
-    List<Cell> changed = new ArrayList<>(cells);
+  public Campaign with(CampaignCell cell) {
+    List<CampaignCell> changed = new ArrayList<>(cells);
     changed.replaceAll(each -> each.name().equals(cell.name()) ? cell : each);
     return copy(ended, budgetNanos, changed, accepted);
   }
 
   /** Returns a copy with the given total time budget, or with none if it is null. */
-  public Campaign within(@Nullable Long otherBudgetNanos) {
-    return copy(ended, otherBudgetNanos, cells, accepted);
+  public Campaign withBudget(@Nullable Long newBudgetNanos) {
+    return copy(ended, newBudgetNanos, cells, accepted);
   }
 
-  /** Returns a copy whose accepted findings are replaced by {@code others}. */
-  public Campaign accepting(Map<String, String> others) {
-    return copy(ended, budgetNanos, cells, others);
+  /** Returns a copy whose accepted findings are replaced by {@code newAccepted}. */
+  public Campaign withAccepted(Map<String, String> newAccepted) {
+    return copy(ended, budgetNanos, cells, newAccepted);
   }
 
   /** Returns a copy that finished at {@code end}, or is unfinished if that is null. */
@@ -117,7 +117,7 @@ public record Campaign(
   private Campaign copy(
       @Nullable Instant end,
       @Nullable Long budget,
-      List<Cell> ownCells,
+      List<CampaignCell> newCells,
       Map<String, String> newAccepted) {
     return new Campaign(
         version,
@@ -129,21 +129,21 @@ public record Campaign(
         end,
         budget,
         shard,
-        ownCells,
+        newCells,
         newAccepted,
         skipped,
         inputs);
   }
 
   boolean accepts(Identity finding) {
-    return reason(finding) != null;
+    return acceptanceReason(finding) != null;
   }
 
   /**
    * Returns the reason why {@code finding} is accepted, under its current or a legacy name, or null
    * if it is not accepted.
    */
-  @Nullable String reason(Identity finding) {
+  @Nullable String acceptanceReason(Identity finding) {
     return finding.acceptedAs(accepted.keySet()).map(accepted::get).orElse(null);
   }
 
@@ -151,7 +151,7 @@ public record Campaign(
    * Reports whether the run of {@code cell} failed with only accepted findings. A single other
    * finding means that the run must be reported.
    */
-  public boolean accepts(Cell cell) {
+  public boolean accepts(CampaignCell cell) {
     RunOutcome outcome = cell.outcome();
     List<Identity> findings = Identity.allIn(cell);
     return outcome != null
@@ -161,12 +161,12 @@ public record Campaign(
   }
 
   /** Returns the configurations of this shard that have had no run. */
-  List<String> untested() {
+  List<String> untestedConfigurations() {
     Set<String> untested = new LinkedHashSet<>();
     shardCells().forEach(cell -> untested.add(cell.place()));
     cells.stream()
         .filter(cell -> cell.outcome() != null)
-        .map(Cell::place)
+        .map(CampaignCell::place)
         .forEach(untested::remove);
     return List.copyOf(untested);
   }
@@ -174,20 +174,20 @@ public record Campaign(
   /** Describes each configuration whose runs had accepted findings, but tested little else. */
   List<String> evidenceGaps() {
     Map<String, SeriesEvidence> tested = new LinkedHashMap<>();
-    for (Cell cell : cells) {
+    for (CampaignCell cell : cells) {
       RunOutcome outcome = cell.outcome();
       // A configuration with an injected bug is meant to show that bug.
       if (cell.deviation() == null
           && outcome != null
           && outcome.evidence() != null
           && (outcome.passed() || accepts(cell))) {
-        tested.merge(cell.place(), outcome.evidence(), SeriesEvidence::and);
+        tested.merge(cell.place(), outcome.evidence(), SeriesEvidence::merge);
       }
     }
     // A conclusive run has had every fault of its configuration.
     return tested.entrySet().stream()
         .flatMap(entry ->
-            entry.getValue().gap(List.of()).stream()
+            entry.getValue().describeGap(List.of()).stream()
                 .map(gap -> "in configuration " + entry.getKey() + ", " + gap))
         .toList();
   }
@@ -198,7 +198,7 @@ public record Campaign(
    */
   public ExitCode exitCode() {
     List<ExitCode> codes = new ArrayList<>();
-    for (Cell cell : cells) {
+    for (CampaignCell cell : cells) {
       RunOutcome outcome = cell.outcome();
       if (outcome != null) {
         codes.add(accepts(cell) ? ExitCode.VALID : ExitCode.ofStatus(outcome.exitCode()));
@@ -206,7 +206,10 @@ public record Campaign(
     }
     return SeriesEvidence.verdict(
         codes,
-        ended == null || codes.isEmpty() || !untested().isEmpty() || !evidenceGaps().isEmpty());
+        ended == null
+            || codes.isEmpty()
+            || !untestedConfigurations().isEmpty()
+            || !evidenceGaps().isEmpty());
   }
 
   public void write(Path file) throws IOException {

@@ -3,10 +3,10 @@ package dev.faultline.results.campaign;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignFinding.Identity;
 import dev.faultline.results.campaign.CampaignFinding.Status;
-import dev.faultline.results.campaign.PlaceTrend.Night;
+import dev.faultline.results.campaign.ConfigurationTrend.CampaignTotals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,61 +27,67 @@ import java.util.stream.Stream;
  */
 public final class CampaignComparison {
 
-  private static final double CHANCE = 0.05;
+  private static final double MAX_MISS_PROBABILITY = 0.05;
 
-  private final Kept now;
-  private final List<Kept> all;
-  private final List<PlaceTrend> places;
+  private final StoredCampaign current;
+  private final List<StoredCampaign> campaigns;
+  private final List<ConfigurationTrend> configurationTrends;
   private final List<CampaignFinding> findings;
 
   /**
-   * Compares the campaign {@code now} with the {@code earlier} ones, which are ordered oldest
+   * Compares the campaign {@code current} with the {@code earlier} ones, which are ordered oldest
    * first.
    */
-  public CampaignComparison(Kept now, List<Kept> earlier) {
-    this.now = now;
-    this.all = Stream.concat(earlier.stream(), Stream.of(now)).toList();
-    this.places = trends();
+  public CampaignComparison(StoredCampaign current, List<StoredCampaign> earlier) {
+    this.current = current;
+    this.campaigns = Stream.concat(earlier.stream(), Stream.of(current)).toList();
+    this.configurationTrends = computeTrends();
     this.findings = compare();
   }
 
-  public Kept now() {
-    return now;
+  public StoredCampaign current() {
+    return current;
   }
 
-  public List<Kept> campaigns() {
-    return all;
+  public List<StoredCampaign> campaigns() {
+    return campaigns;
   }
 
   /** Returns the run totals of each campaign, in the order of {@link #campaigns}. */
-  public List<Night> nights() {
-    return all.stream().map(kept -> Night.of(kept, kept.campaign().cells())).toList();
+  public List<CampaignTotals> totals() {
+    return campaigns.stream()
+        .map(stored -> CampaignTotals.of(stored, stored.campaign().cells()))
+        .toList();
   }
 
   /** Returns the trend of each configuration in this shard, in the campaign's order. */
-  public List<PlaceTrend> places() {
-    return places;
+  public List<ConfigurationTrend> configurationTrends() {
+    return configurationTrends;
   }
 
-  private List<PlaceTrend> trends() {
-    return now.campaign().shardCells().stream()
-        .collect(groupingBy(Cell::place, LinkedHashMap::new, toList()))
+  private List<ConfigurationTrend> computeTrends() {
+    return current.campaign().shardCells().stream()
+        .collect(groupingBy(CampaignCell::place, LinkedHashMap::new, toList()))
         .entrySet()
         .stream()
-        .map(place ->
-            new PlaceTrend(
-                place.getValue(), nights(place.getValue().getFirst()::hasSameConfiguration)))
+        .map(configuration ->
+            new ConfigurationTrend(
+                configuration.getValue(),
+                totals(configuration.getValue().getFirst()::hasSameConfiguration)))
         .toList();
   }
 
   /**
-   * Returns each campaign's totals for the cells that match {@code some}. Earlier campaigns that
-   * ran none of them are omitted.
+   * Returns each campaign's totals for the cells that match {@code cellFilter}. Earlier campaigns
+   * that ran none of them are omitted.
    */
-  private List<Night> nights(Predicate<Cell> some) {
-    return all.stream()
-        .map(kept -> Night.of(kept, kept.campaign().cells().stream().filter(some).toList()))
-        .filter(night -> night.tally().runs() > 0 || night.kept().equals(now))
+  private List<CampaignTotals> totals(Predicate<CampaignCell> cellFilter) {
+    return campaigns.stream()
+        .map(stored ->
+            CampaignTotals.of(
+                stored, stored.campaign().cells().stream().filter(cellFilter).toList()))
+        .filter(campaignTotals ->
+            campaignTotals.tally().runs() > 0 || campaignTotals.stored().equals(current))
         .toList();
   }
 
@@ -92,32 +98,33 @@ public final class CampaignComparison {
 
   private List<CampaignFinding> compare() {
     Map<Identity, Identity> renamed = new HashMap<>();
-    all.stream()
-        .flatMap(kept -> kept.campaign().cells().stream())
+    campaigns.stream()
+        .flatMap(stored -> stored.campaign().cells().stream())
         .flatMap(cell -> Identity.allIn(cell).stream())
         .forEach(identity ->
-            identity.earlier().stream()
-                .filter(before -> !before.equals(identity))
-                .forEach(before -> renamed.putIfAbsent(before, identity)));
+            identity.legacyIdentities().stream()
+                .filter(legacy -> !legacy.equals(identity))
+                .forEach(legacy -> renamed.putIfAbsent(legacy, identity)));
     // A finding is accepted by the identifier that its run has, so current ones are not renamed.
-    current().forEach(renamed::remove);
-    Map<Identity, List<Seen>> seen = new LinkedHashMap<>();
-    for (Kept kept : all) {
-      for (Cell cell : kept.campaign().cells()) {
+    currentIdentities().forEach(renamed::remove);
+    Map<Identity, List<Occurrence>> occurrences = new LinkedHashMap<>();
+    for (StoredCampaign stored : campaigns) {
+      for (CampaignCell cell : stored.campaign().cells()) {
         Identity.allIn(cell).stream()
             .map(identity -> renamed.getOrDefault(identity, identity))
             .distinct()
             .forEach(identity ->
-                seen.computeIfAbsent(identity, unused -> new ArrayList<>())
-                    .add(new Seen(kept, cell)));
+                occurrences
+                    .computeIfAbsent(identity, unused -> new ArrayList<>())
+                    .add(new Occurrence(stored, cell)));
       }
     }
-    return seen.entrySet().stream()
+    return occurrences.entrySet().stream()
         .flatMap(found -> finding(representative(found.getKey()), found.getValue()).stream())
         .sorted(
             Comparator.comparing(CampaignFinding::status)
-                .thenComparing(finding -> finding.foundWith().isPresent())
-                .thenComparing(Comparator.comparingInt(CampaignFinding::runs).reversed()))
+                .thenComparing(finding -> finding.otherMainFinding().isPresent())
+                .thenComparing(Comparator.comparingInt(CampaignFinding::failingRuns).reversed()))
         .toList();
   }
 
@@ -126,20 +133,21 @@ public final class CampaignComparison {
    * accepted. The identifier of an earlier release may accept it in only one version or workload.
    */
   private Identity representative(Identity identity) {
-    return current()
+    return currentIdentities()
         .filter(identity::equals)
-        .min(Comparator.comparing(each -> now.campaign().accepts(each)))
+        .min(Comparator.comparing(each -> current.campaign().accepts(each)))
         .orElse(identity);
   }
 
-  private Stream<Identity> current() {
-    return now.campaign().cells().stream().flatMap(cell -> Identity.allIn(cell).stream());
+  private Stream<Identity> currentIdentities() {
+    return current.campaign().cells().stream().flatMap(cell -> Identity.allIn(cell).stream());
   }
 
   /** Returns a warning for each finding that only a broad identifier accepts. */
   List<String> broadAcceptances() {
-    return current()
-        .flatMap(each -> each.broadAcceptance(now.campaign().accepted().keySet()).stream())
+    return currentIdentities()
+        .flatMap(
+            each -> each.broadAcceptanceWarning(current.campaign().accepted().keySet()).stream())
         .distinct()
         .sorted()
         .toList();
@@ -150,9 +158,9 @@ public final class CampaignComparison {
    * accepting them.
    */
   Map<String, String> acceptedUnseen() {
-    Map<String, String> unseen = new LinkedHashMap<>(now.campaign().accepted());
-    for (Kept kept : all) {
-      kept.campaign().cells().stream()
+    Map<String, String> unseen = new LinkedHashMap<>(current.campaign().accepted());
+    for (StoredCampaign stored : campaigns) {
+      stored.campaign().cells().stream()
           .flatMap(cell -> Identity.allIn(cell).stream())
           .forEach(identity -> unseen.keySet().removeAll(identity.names()));
     }
@@ -164,72 +172,81 @@ public final class CampaignComparison {
    * another symptom of the same bug.
    */
   private boolean resemblesCurrentFinding(Identity identity) {
-    return now.campaign().cells().stream()
+    return current.campaign().cells().stream()
         .flatMap(cell -> Identity.allIn(cell).stream().limit(1))
         .anyMatch(
             other -> other.hasSameSubject(identity) && other.kind().resembles(identity.kind()));
   }
 
-  private record Seen(Kept kept, Cell cell) {}
+  private record Occurrence(StoredCampaign stored, CampaignCell cell) {}
 
   /**
    * Returns the run that shows a finding best, preferring one in which it is the main finding.
    * Every finding of the current campaign has such a run, because each must be fixed or accepted. A
    * finding that is gone is reported only if it was a main finding or is accepted.
    */
-  private Optional<Cell> example(Identity identity, List<Cell> present, boolean gone) {
-    Predicate<Cell> first = cell -> Identity.allIn(cell).getFirst().equals(identity);
-    Predicate<Cell> firstOfOthers =
+  private Optional<CampaignCell> example(
+      Identity identity, List<CampaignCell> failingCells, boolean isAbsentNow) {
+    Predicate<CampaignCell> isMainFinding =
+        cell -> Identity.allIn(cell).getFirst().equals(identity);
+    Predicate<CampaignCell> isFirstUnaccepted =
         cell ->
             Identity.allIn(cell).stream()
-                .filter(other -> !now.campaign().accepts(other))
+                .filter(other -> !current.campaign().accepts(other))
                 .findFirst()
                 .equals(Optional.of(identity));
-    Predicate<Cell> any = unused -> !gone || now.campaign().accepts(identity);
-    return Stream.of(first, firstOfOthers, any)
-        .flatMap(wanted -> present.stream().filter(wanted))
+    Predicate<CampaignCell> fallback =
+        unused -> !isAbsentNow || current.campaign().accepts(identity);
+    return Stream.of(isMainFinding, isFirstUnaccepted, fallback)
+        .flatMap(wanted -> failingCells.stream().filter(wanted))
         .findFirst();
   }
 
-  private Optional<CampaignFinding> finding(Identity identity, List<Seen> seen) {
-    Kept last = seen.getLast().kept();
-    List<Cell> present =
-        seen.stream().filter(run -> run.kept().equals(last)).map(Seen::cell).toList();
-    Optional<Cell> example = example(identity, present, !last.equals(now));
+  private Optional<CampaignFinding> finding(Identity identity, List<Occurrence> occurrences) {
+    StoredCampaign last = occurrences.getLast().stored();
+    List<CampaignCell> failingCells =
+        occurrences.stream()
+            .filter(run -> run.stored().equals(last))
+            .map(Occurrence::cell)
+            .toList();
+    Optional<CampaignCell> example = example(identity, failingCells, !last.equals(current));
     if (example.isEmpty()) {
       return Optional.empty();
     }
-    List<String> named = present.stream().map(Cell::place).distinct().toList();
-    Predicate<Cell> again =
-        cell -> seen.stream().anyMatch(run -> run.cell().hasSameConfiguration(cell));
-    int tried =
+    List<String> configurations =
+        failingCells.stream().map(CampaignCell::place).distinct().toList();
+    Predicate<CampaignCell> sameConfiguration =
+        cell -> occurrences.stream().anyMatch(run -> run.cell().hasSameConfiguration(cell));
+    int totalRuns =
         (int)
             last.campaign().cells().stream()
-                .filter(cell -> cell.outcome() != null && named.contains(cell.place()))
+                .filter(cell -> cell.outcome() != null && configurations.contains(cell.place()))
                 .count();
-    Kept first = seen.getFirst().kept();
-    List<Night> nights = nights(again);
+    StoredCampaign first = occurrences.getFirst().stored();
+    List<CampaignTotals> totals = totals(sameConfiguration);
     return status(
             identity,
-            seen,
-            nights(again.and(cell -> !cell.hasOlderVersionThan(seen.getFirst().cell()))))
+            occurrences,
+            totals(
+                sameConfiguration.and(
+                    cell -> !cell.hasOlderVersionThan(occurrences.getFirst().cell()))))
         .map(status ->
             new CampaignFinding(
                 status,
                 identity,
                 example.get(),
                 last,
-                present.size(),
-                tried,
-                named,
+                failingCells.size(),
+                totalRuns,
+                configurations,
                 first,
-                nights.stream()
-                    .takeWhile(night -> !night.kept().equals(first))
-                    .filter(night -> night.tally().good())
+                totals.stream()
+                    .takeWhile(campaignTotals -> !campaignTotals.stored().equals(first))
+                    .filter(campaignTotals -> campaignTotals.tally().allPassed())
                     .reduce((unused, later) -> later)
-                    .map(Night::kept)
+                    .map(CampaignTotals::stored)
                     .orElse(null),
-                now.campaign().reason(identity)));
+                current.campaign().acceptanceReason(identity)));
   }
 
   /**
@@ -237,32 +254,35 @@ public final class CampaignComparison {
    * or its configurations are no longer run. An accepted finding is reported as fixed for as long
    * as it remains accepted.
    */
-  private Optional<Status> status(Identity identity, List<Seen> seen, List<Night> nights) {
-    Kept first = seen.getFirst().kept();
-    Kept last = seen.getLast().kept();
-    boolean accepted = now.campaign().accepts(identity);
-    if (last.equals(now)) {
+  private Optional<Status> status(
+      Identity identity, List<Occurrence> occurrences, List<CampaignTotals> totals) {
+    StoredCampaign first = occurrences.getFirst().stored();
+    StoredCampaign last = occurrences.getLast().stored();
+    boolean accepted = current.campaign().accepts(identity);
+    if (last.equals(current)) {
       return Optional.of(
-          accepted ? Status.ACCEPTED : first.equals(now) ? Status.NEW : Status.KNOWN);
+          accepted ? Status.ACCEPTED : first.equals(current) ? Status.NEW : Status.KNOWN);
     }
-    int from = all.indexOf(first);
-    int to = all.indexOf(last);
-    int tried = 0;
-    int since = 0;
-    for (Night night : nights) {
-      int at = all.indexOf(night.kept());
-      int decided = night.tally().decided();
-      tried += at >= from && at <= to ? decided : 0;
-      since += at > to && at < all.size() - 1 ? decided : 0;
+    int from = campaigns.indexOf(first);
+    int to = campaigns.indexOf(last);
+    int totalRuns = 0;
+    int runsSinceLastSeen = 0;
+    for (CampaignTotals campaignTotals : totals) {
+      int index = campaigns.indexOf(campaignTotals.stored());
+      int conclusive = campaignTotals.tally().conclusive();
+      totalRuns += index >= from && index <= to ? conclusive : 0;
+      runsSinceLastSeen += index > to && index < campaigns.size() - 1 ? conclusive : 0;
     }
-    int today = nights.getLast().tally().decided();
+    int currentRuns = totals.getLast().tally().conclusive();
     // Add one to the denominator: a bug that appeared in its only run need not appear in every run.
-    double share = (double) seen.size() / (tried + 1);
-    if (today == 0 || (!accepted && Math.pow(1 - share, since) < CHANCE)) {
+    double failureRate = (double) occurrences.size() / (totalRuns + 1);
+    if (currentRuns == 0
+        || (!accepted && Math.pow(1 - failureRate, runsSinceLastSeen) < MAX_MISS_PROBABILITY)) {
       return Optional.empty();
     }
     boolean fixed =
-        Math.pow(1 - share, since + today) < CHANCE && !resemblesCurrentFinding(identity);
+        Math.pow(1 - failureRate, runsSinceLastSeen + currentRuns) < MAX_MISS_PROBABILITY
+            && !resemblesCurrentFinding(identity);
     return Optional.of(fixed ? Status.FIXED : Status.UNSEEN);
   }
 }

@@ -24,7 +24,7 @@ public record CampaignDirectory(Path path) {
   private static final String JSON = "campaign.json";
   private static final String LOCK = "campaign.lock";
 
-  public record Kept(CampaignDirectory directory, Campaign campaign) {}
+  public record StoredCampaign(CampaignDirectory directory, Campaign campaign) {}
 
   /**
    * Creates the directory of {@code campaign} in {@code base}, and points {@code latest} to it.
@@ -33,10 +33,11 @@ public record CampaignDirectory(Path path) {
    */
   public static CampaignDirectory create(Path base, Campaign campaign) throws IOException {
     Shard shard = campaign.shard();
-    String part = shard.whole() ? "" : "-" + shard.number() + "of" + shard.of();
+    String shardSuffix = shard.unsharded() ? "" : "-" + shard.number() + "of" + shard.of();
     CampaignDirectory directory =
         new CampaignDirectory(
-            RunDirectory.createUnused(base, campaign.name() + part, campaign.started()));
+            RunDirectory.createUniqueAsLatest(
+                base, campaign.name() + shardSuffix, campaign.started()));
     Files.createDirectory(directory.runs());
     return directory;
   }
@@ -49,20 +50,20 @@ public record CampaignDirectory(Path path) {
    * @throws StoredResultsException if the path does not identify one campaign; the message says
    *     what to specify
    */
-  public static Kept open(Path path) throws IOException {
-    Path directory = RunDirectory.follow(path);
+  public static StoredCampaign open(Path path) throws IOException {
+    Path directory = RunDirectory.resolvePointer(path);
     if (Files.isRegularFile(directory.resolve(JSON))) {
       return read(directory);
     }
-    List<Kept> inside = Files.isDirectory(directory) ? all(directory) : List.of();
-    if (inside.size() == 1) {
-      return inside.getFirst();
+    List<StoredCampaign> campaigns = Files.isDirectory(directory) ? readAll(directory) : List.of();
+    if (campaigns.size() == 1) {
+      return campaigns.getFirst();
     }
     throw new StoredResultsException(
-        inside.isEmpty()
+        campaigns.isEmpty()
             ? path + " is not a campaign's directory: it has no " + JSON
             : "%s holds %s campaigns; give one of them, such as %s"
-                .formatted(path, inside.size(), inside.getLast().directory().path()));
+                .formatted(path, campaigns.size(), campaigns.getLast().directory().path()));
   }
 
   /**
@@ -70,23 +71,24 @@ public record CampaignDirectory(Path path) {
    * empty if the path is not a campaign, or there is no such run.
    */
   public static Optional<Path> lastFinding(Path path) throws IOException {
-    Path directory = RunDirectory.follow(path);
+    Path directory = RunDirectory.resolvePointer(path);
     return Files.isRegularFile(directory.resolve(JSON))
         ? read(directory).campaign().outcomes().stream()
-            .filter(RunOutcome::broken)
+            .filter(RunOutcome::failed)
             .max(Comparator.comparing(RunOutcome::started))
             .map(RunOutcome::directory)
             .map(directory::resolve)
         : Optional.empty();
   }
 
-  private static Kept read(Path directory) throws IOException {
-    return new Kept(new CampaignDirectory(directory), Campaign.read(directory.resolve(JSON)));
+  private static StoredCampaign read(Path directory) throws IOException {
+    return new StoredCampaign(
+        new CampaignDirectory(directory), Campaign.read(directory.resolve(JSON)));
   }
 
   /** Returns the campaigns in {@code base}, oldest first. Fails if one cannot be read. */
-  public static List<Kept> all(Path base) throws IOException {
-    return all(
+  public static List<StoredCampaign> readAll(Path base) throws IOException {
+    return readAll(
         base,
         damaged -> {
           throw damaged;
@@ -94,9 +96,9 @@ public record CampaignDirectory(Path path) {
   }
 
   /** Returns the readable campaigns in {@code base}, and reports the others to {@code damaged}. */
-  public static List<Kept> all(Path base, Consumer<StoredResultsException> damaged)
+  public static List<StoredCampaign> readAll(Path base, Consumer<StoredResultsException> damaged)
       throws IOException {
-    List<Kept> campaigns = new ArrayList<>();
+    List<StoredCampaign> campaigns = new ArrayList<>();
     if (Files.isDirectory(base)) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(base)) {
         for (Path entry : entries) {
@@ -112,8 +114,8 @@ public record CampaignDirectory(Path path) {
       }
     }
     campaigns.sort(
-        Comparator.<Kept, Instant>comparing(kept -> kept.campaign().started())
-            .thenComparing(kept -> kept.directory().path()));
+        Comparator.<StoredCampaign, Instant>comparing(stored -> stored.campaign().started())
+            .thenComparing(stored -> stored.directory().path()));
     return campaigns;
   }
 
@@ -122,20 +124,22 @@ public record CampaignDirectory(Path path) {
    * They have the same name, started earlier, and are either unsharded or the same shard. Damaged
    * ones are left out.
    */
-  public static List<Kept> before(Campaign campaign, Path base) throws IOException {
-    return before(campaign, all(base, unused -> {}));
+  public static List<StoredCampaign> earlierCampaigns(Campaign campaign, Path base)
+      throws IOException {
+    return earlierCampaigns(campaign, readAll(base, unused -> {}));
   }
 
   /**
    * Returns the campaigns in {@code all} that {@code campaign} can be compared with, preserving
    * their order.
    */
-  public static List<Kept> before(Campaign campaign, List<Kept> all) {
+  public static List<StoredCampaign> earlierCampaigns(Campaign campaign, List<StoredCampaign> all) {
     return all.stream()
-        .filter(kept -> kept.campaign().name().equals(campaign.name()))
-        .filter(kept -> kept.campaign().started().isBefore(campaign.started()))
-        .filter(kept ->
-            kept.campaign().shard().whole() || kept.campaign().shard().equals(campaign.shard()))
+        .filter(stored -> stored.campaign().name().equals(campaign.name()))
+        .filter(stored -> stored.campaign().started().isBefore(campaign.started()))
+        .filter(stored ->
+            stored.campaign().shard().unsharded()
+                || stored.campaign().shard().equals(campaign.shard()))
         .toList();
   }
 
@@ -163,7 +167,7 @@ public record CampaignDirectory(Path path) {
    * Takes a file lock that prevents others from running this campaign until the result is closed.
    * Returns empty if the lock is already held.
    */
-  public Optional<Closeable> hold() throws IOException {
+  public Optional<Closeable> tryLock() throws IOException {
     return LockFile.tryLock(path.resolve(LOCK));
   }
 }

@@ -1,7 +1,7 @@
 package dev.faultline.results.campaign;
 
 import dev.faultline.results.FindingKind;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,24 +18,24 @@ import org.jspecify.annotations.Nullable;
  * A probable bug: all findings of one kind, with one {@link Identity}.
  *
  * @param example a run that shows it, from the most recent campaign that has one
- * @param shownIn the campaign that contains the example
- * @param runs the number of runs in that campaign that showed it
- * @param tried the number of runs in that campaign in the configurations {@code places}
- * @param lastGood the last campaign before {@code firstSeen} in which all runs of these
+ * @param exampleCampaign the campaign that contains the example
+ * @param failingRuns the number of runs in that campaign that showed it
+ * @param totalRuns the number of runs in that campaign in the configurations {@code configurations}
+ * @param lastPassed the last campaign before {@code firstSeen} in which all runs of these
  *     configurations passed, or null
- * @param accepted the reason why it is accepted, or null if it is not
+ * @param acceptanceReason the reason why it is accepted, or null if it is not
  */
 public record CampaignFinding(
     Status status,
     Identity identity,
-    Cell example,
-    Kept shownIn,
-    int runs,
-    int tried,
-    List<String> places,
-    Kept firstSeen,
-    @Nullable Kept lastGood,
-    @Nullable String accepted) {
+    CampaignCell example,
+    StoredCampaign exampleCampaign,
+    int failingRuns,
+    int totalRuns,
+    List<String> configurations,
+    StoredCampaign firstSeen,
+    @Nullable StoredCampaign lastPassed,
+    @Nullable String acceptanceReason) {
 
   /** The status of a finding relative to earlier campaigns, the most urgent first. */
   public enum Status {
@@ -49,18 +49,18 @@ public record CampaignFinding(
     /** It was seen before, and enough runs have passed since to consider it fixed. */
     FIXED("fixed");
 
-    private final String word;
+    private final String label;
 
-    Status(String word) {
-      this.word = word;
+    Status(String label) {
+      this.label = label;
     }
 
-    public String word() {
-      return word;
+    public String label() {
+      return label;
     }
 
     /** Reports whether the finding is present and not accepted, and so needs to be fixed. */
-    public boolean open() {
+    public boolean isOpen() {
       return this == NEW || this == KNOWN;
     }
   }
@@ -70,18 +70,20 @@ public record CampaignFinding(
     RunOutcome outcome = example.outcome();
     return outcome == null || outcome.directory() == null
         ? Optional.empty()
-        : Optional.of(shownIn.directory().path().resolve(outcome.directory()))
+        : Optional.of(exampleCampaign.directory().path().resolve(outcome.directory()))
             .filter(Files::isDirectory);
   }
 
   /** Returns the main finding of the example run, or empty if this is its main finding. */
-  Optional<Identity> foundWith() {
+  Optional<Identity> otherMainFinding() {
     List<Identity> all = Identity.allIn(example);
     // An earlier release may have stored this finding under a name that now means another.
     return all.stream()
         .findFirst()
         .filter(main ->
-            all.contains(identity) ? !main.equals(identity) : !identity.earlier().contains(main));
+            all.contains(identity)
+                ? !main.equals(identity)
+                : !identity.legacyIdentities().contains(main));
   }
 
   /**
@@ -93,7 +95,7 @@ public record CampaignFinding(
   public record Identity(String system, String workload, FindingKind kind) {
 
     /** Returns the findings of the run of {@code cell}, the most important first. */
-    static List<Identity> allIn(Cell cell) {
+    static List<Identity> allIn(CampaignCell cell) {
       RunOutcome outcome = cell.outcome();
       return outcome == null
           ? List.of()
@@ -104,11 +106,11 @@ public record CampaignFinding(
 
     /** Returns a short, stable identifier, suitable for tickets: {@code F-3f2a91c0}. */
     public String shortName() {
-      return shortName(withoutVersion(system), scope(), kind.violation());
+      return shortName(withoutVersion(system), workloadScope(), kind.violation());
     }
 
     /** Returns the workload to which the identifier applies, or {@code any}. */
-    public String scope() {
+    public String workloadScope() {
       return kind.spansWorkloads() ? "any" : workload;
     }
 
@@ -117,19 +119,21 @@ public record CampaignFinding(
       return system.replaceFirst("^([\\w-]+):\\S+", "$1");
     }
 
-    /** Returns the most precise of the {@code accepted} identifiers that matches this finding. */
-    public Optional<String> acceptedAs(Set<String> accepted) {
-      return names().stream().filter(accepted::contains).findFirst();
+    /**
+     * Returns the most precise of the {@code acceptedIds} identifiers that matches this finding.
+     */
+    public Optional<String> acceptedAs(Set<String> acceptedIds) {
+      return names().stream().filter(acceptedIds::contains).findFirst();
     }
 
     /**
      * Returns a warning if this finding is accepted only by an identifier that also matches others.
      */
-    public Optional<String> broadAcceptance(Set<String> accepted) {
+    public Optional<String> broadAcceptanceWarning(Set<String> acceptedIds) {
       boolean isPrecise =
           names(name -> new FindingKind(kind.checker(), name).equals(kind))
-              .anyMatch(accepted::contains);
-      return acceptedAs(accepted)
+              .anyMatch(acceptedIds::contains);
+      return acceptedAs(acceptedIds)
           .filter(unused -> !isPrecise)
           .map(broad ->
               "%s can accept unrelated findings; use %s for '%s'"
@@ -144,18 +148,19 @@ public record CampaignFinding(
     /** Reports whether {@code other} is about the same system and workloads. */
     boolean hasSameSubject(Identity other) {
       return withoutVersion(system).equals(withoutVersion(other.system))
-          && (workload.equals(other.workload) || scope().equals(other.scope()));
+          && (workload.equals(other.workload) || workloadScope().equals(other.workloadScope()));
     }
 
     @Override
     public int hashCode() {
-      return Objects.hash(withoutVersion(system), scope(), kind);
+      return Objects.hash(withoutVersion(system), workloadScope(), kind);
     }
 
     /** Returns the identities under which earlier releases stored this finding. */
-    List<Identity> earlier() {
-      return kind.earlierViolations().stream()
-          .map(before -> new Identity(system, workload, new FindingKind(kind.checker(), before)))
+    List<Identity> legacyIdentities() {
+      return kind.legacyViolations().stream()
+          .map(legacyViolation ->
+              new Identity(system, workload, new FindingKind(kind.checker(), legacyViolation)))
           .toList();
     }
 
@@ -167,7 +172,7 @@ public record CampaignFinding(
     private Stream<String> names(Predicate<String> violations) {
       return Stream.concat(
           Stream.of(shortName()),
-          Stream.concat(Stream.of(kind.violation()), kind.earlierViolations().stream())
+          Stream.concat(Stream.of(kind.violation()), kind.legacyViolations().stream())
               .filter(violations)
               .flatMap(violation ->
                   Stream.of(withoutVersion(system), system)

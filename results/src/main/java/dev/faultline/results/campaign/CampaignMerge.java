@@ -2,7 +2,7 @@ package dev.faultline.results.campaign;
 
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param parts the shards, ordered by number
  */
-public record CampaignMerge(List<Kept> parts) {
+public record CampaignMerge(List<StoredCampaign> parts) {
 
   /**
    * Sorts the shards by number.
@@ -32,45 +32,49 @@ public record CampaignMerge(List<Kept> parts) {
    *     is not, and why
    */
   public CampaignMerge {
-    Map<Path, Kept> places = new LinkedHashMap<>();
-    parts.forEach(part -> places.put(part.directory().path(), part));
-    parts = Shard.inOrder(places, part -> part.campaign().shard(), part -> whole(part.campaign()));
+    Map<Path, StoredCampaign> partsByPath = new LinkedHashMap<>();
+    parts.forEach(part -> partsByPath.put(part.directory().path(), part));
+    parts =
+        Shard.validateAndSort(
+            partsByPath,
+            part -> part.campaign().shard(),
+            part -> compatibilityKey(part.campaign()));
   }
 
   /**
    * Writes the merged campaign to a new directory in {@code base}, and copies the run directories
    * into it.
    */
-  public Kept into(Path base) throws IOException {
+  public StoredCampaign writeTo(Path base) throws IOException {
     Campaign first = parts.getFirst().campaign();
     Campaign campaign =
         new Campaign(
             Campaign.VERSION,
             first.name(),
-            all(Campaign::seed),
+            commonValue(Campaign::seed),
             first.faultline(),
-            all(Campaign::label),
+            commonValue(Campaign::label),
             parts.stream().map(part -> part.campaign().started()).min(Instant::compareTo).get(),
             ended(),
             first.budgetNanos(),
-            Shard.WHOLE,
-            IntStream.range(0, first.cells().size()).mapToObj(this::merged).toList(),
+            Shard.UNSHARDED,
+            IntStream.range(0, first.cells().size()).mapToObj(this::mergedCell).toList(),
             accepted(),
             first.skipped(),
             null);
     CampaignDirectory directory = CampaignDirectory.create(base, campaign);
-    for (Kept part : parts) {
+    for (StoredCampaign part : parts) {
       for (RunOutcome outcome :
           part.campaign().cells().stream().flatMap(cell -> cell.attempts().stream()).toList()) {
         copy(part.directory().path(), outcome.directory(), directory.path());
       }
     }
     campaign.write(directory.json());
-    return new Kept(directory, campaign);
+    return new StoredCampaign(directory, campaign);
   }
 
   /** Returns the missing shards, such as {@code 4/8}. */
-  public List<Shard> missing() {
+  public List<Shard> missingShards() {
     return Shard.missing(parts.stream().map(part -> part.campaign().shard()).toList());
   }
 
@@ -78,7 +82,7 @@ public record CampaignMerge(List<Kept> parts) {
    * Returns what must be equal in all shards. Seeds are excluded, because each shard chooses its
    * own unless one is given.
    */
-  private static Object whole(Campaign part) {
+  private static Object compatibilityKey(Campaign part) {
     return List.of(
         part.name(),
         part.cells().stream().map(cell -> List.of(cell.name(), cell.options())).toList());
@@ -88,7 +92,7 @@ public record CampaignMerge(List<Kept> parts) {
    * Returns the cell from the shard that ran it, if any. Shards have different seeds unless the
    * campaign's seed was given.
    */
-  private Cell merged(int index) {
+  private CampaignCell mergedCell(int index) {
     return parts.stream()
         .map(part -> part.campaign().cells().get(index))
         .filter(cell -> cell.outcome() != null)
@@ -97,9 +101,10 @@ public record CampaignMerge(List<Kept> parts) {
   }
 
   /** Returns the value that all shards agree on, or null if they differ. */
-  private @Nullable String all(Function<Campaign, @Nullable String> what) {
-    String expected = what.apply(parts.getFirst().campaign());
-    return parts.stream().allMatch(part -> Objects.equals(expected, what.apply(part.campaign())))
+  private @Nullable String commonValue(Function<Campaign, @Nullable String> property) {
+    String expected = property.apply(parts.getFirst().campaign());
+    return parts.stream()
+            .allMatch(part -> Objects.equals(expected, property.apply(part.campaign())))
         ? expected
         : null;
   }
@@ -115,7 +120,7 @@ public record CampaignMerge(List<Kept> parts) {
   private @Nullable Instant ended() {
     List<Instant> ends =
         parts.stream().map(part -> part.campaign().ended()).filter(Objects::nonNull).toList();
-    return ends.size() == parts.size() && missing().isEmpty() ? Collections.max(ends) : null;
+    return ends.size() == parts.size() && missingShards().isEmpty() ? Collections.max(ends) : null;
   }
 
   /** Copies a run's directory. Does nothing if it has been deleted, for example to save space. */

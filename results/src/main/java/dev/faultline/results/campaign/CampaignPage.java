@@ -1,8 +1,8 @@
 package dev.faultline.results.campaign;
 
 import dev.faultline.results.RunDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
-import dev.faultline.results.campaign.PlaceTrend.Tally;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
+import dev.faultline.results.campaign.ConfigurationTrend.Tally;
 import dev.faultline.results.page.HtmlPage;
 import dev.faultline.results.text.MarkupWriter;
 import dev.faultline.results.text.NumberText;
@@ -38,15 +38,15 @@ final class CampaignPage {
     UNDECIDED("?", "inconclusive"),
     ABSENT("·", "not run");
 
-    private final String sign;
+    private final String symbol;
     private final String meaning;
 
-    Mark(String sign, String meaning) {
-      this.sign = sign;
+    Mark(String symbol, String meaning) {
+      this.symbol = symbol;
       this.meaning = meaning;
     }
 
-    static Mark of(Campaign campaign, Cell cell) {
+    static Mark of(Campaign campaign, CampaignCell cell) {
       RunOutcome outcome = cell.outcome();
       if (outcome == null) {
         return ABSENT;
@@ -54,10 +54,10 @@ final class CampaignPage {
       if (outcome.passed()) {
         return PASSED;
       }
-      return campaign.accepts(cell) ? ACCEPTED : outcome.broken() ? BROKEN : UNDECIDED;
+      return campaign.accepts(cell) ? ACCEPTED : outcome.failed() ? BROKEN : UNDECIDED;
     }
 
-    private String kind() {
+    private String cssClass() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -69,7 +69,7 @@ final class CampaignPage {
 
   CampaignPage(CampaignComparison comparison) {
     this.comparison = comparison;
-    this.campaign = comparison.now().campaign();
+    this.campaign = comparison.current().campaign();
     this.findings = comparison.findings();
     this.page = new HtmlPage(CampaignText.verdict(campaign) + " " + campaign.name());
   }
@@ -83,15 +83,15 @@ final class CampaignPage {
         page.leaf("p", cause);
       }
       findings.forEach(this::finding);
-      toAccept();
+      acceptanceSection();
       page.close();
     }
-    undecided();
+    inconclusiveSection();
     systems();
-    places();
+    configurationsSection();
     if (comparison.campaigns().size() > 1) {
       section("Trend across campaigns");
-      new TrendPicture(comparison.nights(), page).draw();
+      new TrendChart(comparison.totals(), page).draw();
       page.close();
     }
     runs();
@@ -100,20 +100,21 @@ final class CampaignPage {
 
   private void header() {
     page.open("header");
-    String about = campaign.name() + " · " + CampaignText.minute(campaign.started()) + " UTC";
-    page.leaf("p", about, "class", "about");
+    String subtitle =
+        campaign.name() + " · " + CampaignText.formatMinute(campaign.started()) + " UTC";
+    page.leaf("p", subtitle, "class", "about");
     page.verdict(CampaignText.verdict(campaign));
-    String sentence = CampaignText.sentence(campaign, findings);
+    String sentence = CampaignText.headline(campaign, findings);
     page.leaf("h1", sentence.substring(0, 1).toUpperCase(Locale.ROOT) + sentence.substring(1));
     page.open("p", "class", "facts");
-    String runs = CampaignText.runs(campaign);
+    String runs = CampaignText.describeRuns(campaign);
     if (!sentence.startsWith(runs)) {
       fact(runs, "");
     }
-    fact(CampaignText.missing(campaign), "unsure");
-    fact(CampaignText.neverReached(campaign), "unsure");
+    fact(CampaignText.describeUnstartedRuns(campaign), "unsure");
+    fact(CampaignText.describeUnreachedAssertions(campaign), "unsure");
     CampaignText.notes(campaign).forEach(note -> fact(note, "unsure"));
-    String tested = CampaignText.tested(campaign);
+    String tested = CampaignText.testedVersions(campaign);
     fact(tested.isEmpty() ? "" : "tested: " + tested, "");
     int earlier = comparison.campaigns().size() - 1;
     fact(
@@ -125,31 +126,33 @@ final class CampaignPage {
     page.close().close();
   }
 
-  private void fact(String text, String kind) {
+  private void fact(String text, String cssClass) {
     if (!text.isEmpty()) {
-      page.leaf("span", text, "class", kind);
+      page.leaf("span", text, "class", cssClass);
     }
   }
 
   private void finding(CampaignFinding finding) {
     String status = finding.status().name().toLowerCase(Locale.ROOT);
     page.open("article", "class", status, "id", finding.identity().shortName());
-    page.leaf("p", finding.status().word(), "class", "status").open("div");
+    page.leaf("p", finding.status().label(), "class", "status").open("div");
     page.open("h3").leaf("code", finding.identity().shortName());
     page.text(" " + CampaignText.claim(finding)).close();
-    page.leaf("p", CampaignText.where(finding));
-    page.leaf("p", CampaignText.since(finding));
-    report(comparison, finding.shownIn(), finding.example())
+    page.leaf("p", CampaignText.describeOccurrences(finding));
+    page.leaf("p", CampaignText.describeHistory(finding));
+    reportUrl(comparison, finding.exampleCampaign(), finding.example())
         .ifPresent(link -> page.open("p").link("Open the run's report", link).close());
-    String again = CampaignText.outcome(finding).again();
-    if (again != null && finding.status().open() && finding.foundWith().isEmpty()) {
-      page.leaf("pre", again, "class", "command");
+    String reproduceCommand = CampaignText.outcome(finding).again();
+    if (reproduceCommand != null
+        && finding.status().isOpen()
+        && finding.otherMainFinding().isEmpty()) {
+      page.leaf("pre", reproduceCommand, "class", "command");
     }
     page.close().close();
   }
 
-  private void toAccept() {
-    List<String> lines = CampaignText.toAccept(comparison);
+  private void acceptanceSection() {
+    List<String> lines = CampaignText.acceptanceLines(comparison);
     if (!lines.isEmpty()) {
       page.open("details").leaf("summary", "Accept findings");
       page.leaf(
@@ -160,10 +163,10 @@ final class CampaignPage {
     }
   }
 
-  private void undecided() {
+  private void inconclusiveSection() {
     List<List<String>> rows = new ArrayList<>();
-    CampaignText.undecided(campaign)
-        .forEach((why, runs) -> rows.add(List.of(NumberText.count(runs), why)));
+    CampaignText.inconclusiveReasons(campaign)
+        .forEach((reason, runs) -> rows.add(List.of(NumberText.count(runs), reason)));
     if (!rows.isEmpty()) {
       section("Inconclusive runs");
       page.table(List.of("runs", "reason"), rows);
@@ -173,7 +176,7 @@ final class CampaignPage {
 
   /** Renders a table that compares the systems, if there are several. */
   private void systems() {
-    Map<String, List<Cell>> systems = new LinkedHashMap<>();
+    Map<String, List<CampaignCell>> systems = new LinkedHashMap<>();
     campaign
         .shardCells()
         .forEach(cell ->
@@ -189,9 +192,9 @@ final class CampaignPage {
               system,
               NumberText.count(tally.runs()),
               NumberText.count(tally.passed()),
-              NumberText.count(tally.broken()),
-              NumberText.count(tally.undecided()),
-              tally.recovery()));
+              NumberText.count(tally.failed()),
+              NumberText.count(tally.inconclusive()),
+              tally.formatRecovery()));
     });
     section("Systems");
     page.table(
@@ -199,11 +202,14 @@ final class CampaignPage {
     page.close();
   }
 
-  private void places() {
+  private void configurationsSection() {
     section("Configurations");
     page.open("p", "class", "legend");
     for (Mark mark : Mark.values()) {
-      page.open("span").leaf("i", mark.sign, "class", mark.kind()).text(" " + mark.meaning).close();
+      page.open("span")
+          .leaf("i", mark.symbol, "class", mark.cssClass())
+          .text(" " + mark.meaning)
+          .close();
     }
     page.close().open("div", "class", "wide").open("table", "class", "places").open("tr");
     Stream.of(
@@ -214,20 +220,20 @@ final class CampaignPage {
         .forEach(head -> page.leaf("th", head));
     page.leaf("th", "last passed");
     page.close();
-    List<PlaceTrend> places = comparison.places();
-    List<PlaceTrend> seen =
-        places.stream().filter(place -> place.now().tally().runs() > 0).toList();
-    seen.forEach(this::place);
+    List<ConfigurationTrend> trends = comparison.configurationTrends();
+    List<ConfigurationTrend> withRuns =
+        trends.stream().filter(trend -> trend.current().tally().runs() > 0).toList();
+    withRuns.forEach(this::configurationRow);
     page.close().close();
-    if (seen.size() < places.size()) {
-      String left = NumberText.count(places.size() - seen.size(), "configuration");
-      page.remark("Not shown: " + left + " without a finished run.");
+    if (withRuns.size() < trends.size()) {
+      String omitted = NumberText.count(trends.size() - withRuns.size(), "configuration");
+      page.note("Not shown: " + omitted + " without a finished run.");
     }
     page.close();
   }
 
-  private void place(PlaceTrend place) {
-    Cell first = place.cells().getFirst();
+  private void configurationRow(ConfigurationTrend trend) {
+    CampaignCell first = trend.cells().getFirst();
     page.open("tr").open("td").leaf("b", first.place());
     page.leaf(
         "small",
@@ -239,10 +245,15 @@ final class CampaignPage {
                 first.workload(),
                 first.describeFaults()));
     page.close().open("td", "class", "strip");
-    place.cells().forEach(this::square);
-    page.close().leaf("td", place.now().tally().recovery());
-    page.leaf("td", before(place));
-    page.leaf("td", place.lastGood().map(night -> CampaignText.campaign(night.kept())).orElse("–"));
+    trend.cells().forEach(this::runMarker);
+    page.close().leaf("td", trend.current().tally().formatRecovery());
+    page.leaf("td", earlierPassCount(trend));
+    page.leaf(
+        "td",
+        trend
+            .lastPassed()
+            .map(totals -> CampaignText.describeCampaign(totals.stored()))
+            .orElse("–"));
     page.close();
   }
 
@@ -250,26 +261,27 @@ final class CampaignPage {
    * Returns how many of the configuration's runs passed in all earlier campaigns, as in {@code 5 of
    * 6}.
    */
-  private static String before(PlaceTrend place) {
-    List<PlaceTrend.Night> earlier = place.nights().subList(0, place.nights().size() - 1);
-    int runs = earlier.stream().mapToInt(night -> night.tally().runs()).sum();
-    int passed = earlier.stream().mapToInt(night -> night.tally().passed()).sum();
+  private static String earlierPassCount(ConfigurationTrend trend) {
+    List<ConfigurationTrend.CampaignTotals> earlier =
+        trend.totals().subList(0, trend.totals().size() - 1);
+    int runs = earlier.stream().mapToInt(totals -> totals.tally().runs()).sum();
+    int passed = earlier.stream().mapToInt(totals -> totals.tally().passed()).sum();
     return runs == 0 ? "–" : passed + " of " + runs;
   }
 
-  private void square(Cell cell) {
+  private void runMarker(CampaignCell cell) {
     Mark mark = Mark.of(campaign, cell);
     RunOutcome outcome = cell.outcome();
-    String showed = outcome == null ? mark.meaning : outcome.sentence();
-    String title = cell.name() + ", seed " + cell.seed() + ": " + showed;
-    Optional<String> link = report(comparison, comparison.now(), cell);
-    page.open(link.isPresent() ? "a" : "i", "class", mark.kind(), "title", title);
+    String summary = outcome == null ? mark.meaning : outcome.sentence();
+    String title = cell.name() + ", seed " + cell.seed() + ": " + summary;
+    Optional<String> link = reportUrl(comparison, comparison.current(), cell);
+    page.open(link.isPresent() ? "a" : "i", "class", mark.cssClass(), "title", title);
     link.ifPresent(address -> page.attributes("href", address, "aria-label", title));
-    page.text(mark.sign).close();
+    page.text(mark.symbol).close();
   }
 
   private void runs() {
-    List<Cell> cells = campaign.shardCells();
+    List<CampaignCell> cells = campaign.shardCells();
     page.open("section").open("details").leaf("summary", "All runs and their seeds");
     page.table(
         List.of("run", "seed", "verdict", "summary"),
@@ -285,7 +297,7 @@ final class CampaignPage {
             })
             .toList());
     if (cells.size() > MAX_RUNS) {
-      page.remark("The remaining runs are listed in campaign.json.");
+      page.note("The remaining runs are listed in campaign.json.");
     }
     page.close().close();
   }
@@ -295,18 +307,20 @@ final class CampaignPage {
   }
 
   /** Returns the URL of a run's report relative to the current campaign, if the report exists. */
-  static Optional<String> report(CampaignComparison comparison, Kept kept, Cell cell) {
+  static Optional<String> reportUrl(
+      CampaignComparison comparison, StoredCampaign stored, CampaignCell cell) {
     RunOutcome outcome = cell.outcome();
     if (outcome == null || outcome.directory() == null) {
       return Optional.empty();
     }
-    Path here = comparison.now().directory().path().toAbsolutePath().normalize();
-    Path from = kept.directory().path().toAbsolutePath().normalize();
-    Path report = new RunDirectory(from.resolve(outcome.directory()).normalize()).reportHtml();
-    return report.startsWith(from) && Files.isRegularFile(report)
+    Path currentDirectory = comparison.current().directory().path().toAbsolutePath().normalize();
+    Path campaignDirectory = stored.directory().path().toAbsolutePath().normalize();
+    Path report =
+        new RunDirectory(campaignDirectory.resolve(outcome.directory()).normalize()).reportHtml();
+    return report.startsWith(campaignDirectory) && Files.isRegularFile(report)
         ? Optional.of(
-            StreamSupport.stream(here.relativize(report).spliterator(), false)
-                .map(name -> MarkupWriter.address(name.toString()))
+            StreamSupport.stream(currentDirectory.relativize(report).spliterator(), false)
+                .map(name -> MarkupWriter.urlEncode(name.toString()))
                 .collect(Collectors.joining("/")))
         : Optional.empty();
   }

@@ -3,7 +3,7 @@ package dev.faultline.results.campaign;
 import dev.faultline.results.JunitXml;
 import dev.faultline.results.TestCase;
 import dev.faultline.results.TestCase.Result;
-import dev.faultline.results.campaign.PlaceTrend.Tally;
+import dev.faultline.results.campaign.ConfigurationTrend.Tally;
 import dev.faultline.results.text.MarkdownDocument;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
@@ -34,13 +34,15 @@ public final class CampaignReports {
   private CampaignReports() {}
 
   public static void write(CampaignComparison comparison) throws IOException {
-    CampaignDirectory directory = comparison.now().directory();
-    Campaign campaign = comparison.now().campaign();
+    CampaignDirectory directory = comparison.current().directory();
+    Campaign campaign = comparison.current().campaign();
     Files.writeString(
         directory.junitXml(),
         JunitXml.render(
             campaign.name(),
-            campaign.shardCells().stream().map(cell -> testCase(comparison.now(), cell)).toList()),
+            campaign.shardCells().stream()
+                .map(cell -> testCase(comparison.current(), cell))
+                .toList()),
         StandardCharsets.UTF_8);
     Files.writeString(directory.summaryMarkdown(), markdown(comparison), StandardCharsets.UTF_8);
     Files.writeString(
@@ -54,10 +56,11 @@ public final class CampaignReports {
 
   /** Returns the text that ends a campaign whose accepted findings are in {@code acceptedFile}. */
   public static String screen(CampaignComparison comparison, ScreenStyle style, Path acceptedFile) {
-    Campaign campaign = comparison.now().campaign();
+    Campaign campaign = comparison.current().campaign();
     List<CampaignFinding> findings = comparison.findings();
     ResultScreen screen =
-        new ResultScreen(style, CampaignText.verdict(campaign), CampaignText.line(comparison));
+        new ResultScreen(
+            style, CampaignText.verdict(campaign), CampaignText.summaryLine(comparison));
     screen.text("cause", CommonCause.of(campaign));
     findings.stream().limit(MAX_ON_SCREEN).forEach(finding -> finding(screen, finding));
     if (findings.size() > MAX_ON_SCREEN) {
@@ -66,15 +69,16 @@ public final class CampaignReports {
     comparison.broadAcceptances().forEach(warning -> screen.text("warning", warning));
     comparison
         .acceptedUnseen()
-        .forEach((name, why) ->
+        .forEach((name, reason) ->
             screen.text(
-                "not seen", name + " is accepted (" + why + "), but no stored campaign has it"));
-    CampaignText.undecided(campaign)
-        .forEach((why, runs) -> screen.text("unknown", NumberText.count(runs, "run") + ": " + why));
-    screen.text("replaced", CampaignText.replaced(campaign));
-    screen.text("skipped", CampaignText.missing(campaign));
+                "not seen", name + " is accepted (" + reason + "), but no stored campaign has it"));
+    CampaignText.inconclusiveReasons(campaign)
+        .forEach((reason, runs) ->
+            screen.text("unknown", NumberText.count(runs, "run") + ": " + reason));
+    screen.text("replaced", CampaignText.describeReplacedRuns(campaign));
+    screen.text("skipped", CampaignText.describeUnstartedRuns(campaign));
     campaign.skipped().forEach(group -> screen.text("skipped", group));
-    screen.text("assertions", CampaignText.neverReached(campaign));
+    screen.text("assertions", CampaignText.describeUnreachedAssertions(campaign));
     screen.text("label", Objects.requireNonNullElse(campaign.label(), ""));
     int earlier = comparison.campaigns().size() - 1;
     screen.text(
@@ -82,41 +86,42 @@ public final class CampaignReports {
         earlier == 0
             ? "none: no earlier campaign with this name was found"
             : NumberText.count(earlier, "earlier campaign"));
-    List<String> toAccept = CampaignText.toAccept(comparison);
-    if (!toAccept.isEmpty()) {
+    List<String> acceptanceLines = CampaignText.acceptanceLines(comparison);
+    if (!acceptanceLines.isEmpty()) {
       screen.text(
           "accept",
           "To accept a finding, copy its line to %s and write the reason after the colon:"
               .formatted(acceptedFile));
-      screen.lines(toAccept);
+      screen.lines(acceptanceLines);
     }
-    return screen.endWith("report", ShellCommand.portable(comparison.now().directory().html()));
+    return screen.endWith(
+        "report", ShellCommand.portablePath(comparison.current().directory().html()));
   }
 
   private static void finding(ResultScreen screen, CampaignFinding finding) {
     screen.text(
-        finding.status().word(),
+        finding.status().label(),
         finding.identity().shortName() + " " + CampaignText.claim(finding));
-    screen.text("", CampaignText.where(finding));
-    screen.text("", CampaignText.since(finding));
+    screen.text("", CampaignText.describeOccurrences(finding));
+    screen.text("", CampaignText.describeHistory(finding));
     commands(finding).forEach(command -> screen.verbatim("", command));
   }
 
   /** Returns the commands that reproduce and minimize an open finding. */
   private static List<String> commands(CampaignFinding finding) {
     List<String> commands = new ArrayList<>();
-    if (finding.status().open() && finding.foundWith().isEmpty()) {
+    if (finding.status().isOpen() && finding.otherMainFinding().isEmpty()) {
       Optional.ofNullable(CampaignText.outcome(finding).again()).ifPresent(commands::add);
       finding
           .directory()
-          .map(run -> ShellCommand.of(List.of("shrink", ShellCommand.portable(run))))
+          .map(run -> ShellCommand.of(List.of("shrink", ShellCommand.portablePath(run))))
           .ifPresent(commands::add);
     }
     return commands;
   }
 
   private static String markdown(CampaignComparison comparison) {
-    Campaign campaign = comparison.now().campaign();
+    Campaign campaign = comparison.current().campaign();
     List<CampaignFinding> findings = comparison.findings();
     MarkdownDocument document =
         new MarkdownDocument(
@@ -124,16 +129,18 @@ public final class CampaignReports {
                 .formatted(
                     CampaignText.verdict(campaign),
                     campaign.name(),
-                    CampaignText.sentence(campaign, findings)));
-    String tested = CampaignText.tested(campaign);
+                    CampaignText.headline(campaign, findings)));
+    String tested = CampaignText.testedVersions(campaign);
     if (!tested.isEmpty()) {
       document.paragraph("Tested: " + tested);
     }
-    String missing = CampaignText.missing(campaign);
+    String missing = CampaignText.describeUnstartedRuns(campaign);
     document.paragraph(
-        "Runs: " + CampaignText.runs(campaign) + (missing.isEmpty() ? "." : "; " + missing + "."));
+        "Runs: "
+            + CampaignText.describeRuns(campaign)
+            + (missing.isEmpty() ? "." : "; " + missing + "."));
     CampaignText.notes(campaign).forEach(document::paragraph);
-    String untested = CampaignText.neverReached(campaign);
+    String untested = CampaignText.describeUnreachedAssertions(campaign);
     if (!untested.isEmpty()) {
       document.paragraph("Assertions " + untested);
     }
@@ -144,16 +151,16 @@ public final class CampaignReports {
       document.paragraph(cause);
     }
     findings.stream().limit(MAX_ROWS).forEach(finding -> finding(document, comparison, finding));
-    List<String> toAccept = CampaignText.toAccept(comparison);
-    if (!toAccept.isEmpty()) {
+    List<String> acceptanceLines = CampaignText.acceptanceLines(comparison);
+    if (!acceptanceLines.isEmpty()) {
       document.heading("Accepting findings");
       document.paragraph(
           "To accept a finding, copy its line to accepted.yaml and write the reason after the colon.");
-      document.code(String.join("\n", toAccept.stream().limit(MAX_ROWS).toList()));
+      document.code(String.join("\n", acceptanceLines.stream().limit(MAX_ROWS).toList()));
     }
     List<List<String>> unknown = new ArrayList<>();
-    CampaignText.undecided(campaign)
-        .forEach((why, runs) -> unknown.add(List.of(why, NumberText.count(runs))));
+    CampaignText.inconclusiveReasons(campaign)
+        .forEach((reason, runs) -> unknown.add(List.of(reason, NumberText.count(runs))));
     if (!unknown.isEmpty()) {
       document.heading("Inconclusive runs");
       document.table(List.of("reason", "runs"), unknown.stream().limit(MAX_ROWS).toList());
@@ -161,16 +168,20 @@ public final class CampaignReports {
     document.heading("Configurations");
     document.table(
         List.of("configuration", "passed", "median recovery", "last passed"),
-        comparison.places().stream().limit(MAX_ROWS).map(CampaignReports::row).toList());
+        comparison.configurationTrends().stream()
+            .limit(MAX_ROWS)
+            .map(CampaignReports::row)
+            .toList());
     return document.toString();
   }
 
   private static void finding(
       MarkdownDocument document, CampaignComparison comparison, CampaignFinding finding) {
-    document.heading(finding.identity().shortName() + " (" + finding.status().word() + ")");
+    document.heading(finding.identity().shortName() + " (" + finding.status().label() + ")");
     document.paragraph(CampaignText.claim(finding));
-    document.paragraph(CampaignText.where(finding) + "; " + CampaignText.since(finding));
-    CampaignPage.report(comparison, finding.shownIn(), finding.example())
+    document.paragraph(
+        CampaignText.describeOccurrences(finding) + "; " + CampaignText.describeHistory(finding));
+    CampaignPage.reportUrl(comparison, finding.exampleCampaign(), finding.example())
         .ifPresent(link -> document.link("Run report", link));
     List<String> commands = commands(finding);
     if (!commands.isEmpty()) {
@@ -178,17 +189,20 @@ public final class CampaignReports {
     }
   }
 
-  private static List<String> row(PlaceTrend place) {
-    Tally tally = place.now().tally();
+  private static List<String> row(ConfigurationTrend trend) {
+    Tally tally = trend.current().tally();
     return List.of(
-        place.cells().getFirst().place(),
+        trend.cells().getFirst().place(),
         tally.passed() + " of " + tally.runs(),
-        tally.recovery(),
-        place.lastGood().map(night -> CampaignText.campaign(night.kept())).orElse("–"));
+        tally.formatRecovery(),
+        trend
+            .lastPassed()
+            .map(totals -> CampaignText.describeCampaign(totals.stored()))
+            .orElse("–"));
   }
 
-  private static TestCase testCase(CampaignDirectory.Kept kept, Cell cell) {
-    Campaign campaign = kept.campaign();
+  private static TestCase testCase(CampaignDirectory.StoredCampaign stored, CampaignCell cell) {
+    Campaign campaign = stored.campaign();
     RunOutcome outcome = cell.outcome();
     boolean accepted = campaign.accepts(cell);
     Map<String, String> properties = new LinkedHashMap<>(Map.of("seed", cell.seed()));
@@ -199,7 +213,7 @@ public final class CampaignReports {
     }
     if (outcome != null && outcome.directory() != null) {
       String directory =
-          ShellCommand.portable(kept.directory().path().resolve(outcome.directory()));
+          ShellCommand.portablePath(stored.directory().path().resolve(outcome.directory()));
       properties.put("directory", directory);
       text.append("directory ").append(directory).append('\n');
     }
@@ -216,7 +230,7 @@ public final class CampaignReports {
             : Result.of(outcome.verdict(), outcome.exitCode()),
         outcome == null ? "" : outcome.verdict(),
         outcome == null
-            ? CampaignText.whyNot(campaign)
+            ? CampaignText.notStartedReason(campaign)
             : accepted ? CampaignText.accepted(campaign, cell) : outcome.sentence(),
         text.toString(),
         properties);

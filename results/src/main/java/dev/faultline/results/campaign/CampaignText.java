@@ -2,10 +2,10 @@ package dev.faultline.results.campaign;
 
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignFinding.Identity;
 import dev.faultline.results.campaign.CampaignFinding.Status;
-import dev.faultline.results.campaign.PlaceTrend.Tally;
+import dev.faultline.results.campaign.ConfigurationTrend.Tally;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
 import java.time.Instant;
@@ -34,17 +34,17 @@ public final class CampaignText {
    */
   public static final String UNFINISHED = "UNFINISHED";
 
-  private static final DateTimeFormatter MINUTE =
+  private static final DateTimeFormatter MINUTE_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private static final int MAX_CONFIGURATIONS = 3;
-  private static final double MIN_SLOWNESS = 1.25;
+  private static final double MIN_REPORTED_SLOWDOWN = 1.25;
 
   private CampaignText() {}
 
   /** Returns the overall verdict: INVALID, UNFINISHED, VALID or UNKNOWN. */
   public static String verdict(Campaign campaign) {
-    return Tally.of(campaign.cells()).broken() > accepted(campaign)
+    return Tally.of(campaign.cells()).failed() > accepted(campaign)
         ? "INVALID"
         : campaign.ended() == null
             ? UNFINISHED
@@ -56,7 +56,7 @@ public final class CampaignText {
   }
 
   /** Returns the campaign's headline: {@code 1 new finding, 2 known}. */
-  static String sentence(Campaign campaign, List<CampaignFinding> findings) {
+  static String headline(Campaign campaign, List<CampaignFinding> findings) {
     List<String> parts = new ArrayList<>();
     List<Status> all = findings.stream().map(CampaignFinding::status).toList();
     for (Status status : List.of(Status.NEW, Status.KNOWN, Status.ACCEPTED, Status.FIXED)) {
@@ -64,12 +64,12 @@ public final class CampaignText {
       if (count > 0) {
         parts.add(
             parts.isEmpty()
-                ? NumberText.count(count, status.word() + " finding")
-                : count + " " + status.word());
+                ? NumberText.count(count, status.label() + " finding")
+                : count + " " + status.label());
       }
     }
-    if (all.stream().noneMatch(status -> status.open() || status == Status.ACCEPTED)) {
-      parts.addFirst(runs(campaign));
+    if (all.stream().noneMatch(status -> status.isOpen() || status == Status.ACCEPTED)) {
+      parts.addFirst(describeRuns(campaign));
     }
     if (verdict(campaign).equals("UNKNOWN")) {
       campaign.evidenceGaps().stream().findFirst().ifPresent(gap -> parts.add("but " + gap));
@@ -78,51 +78,55 @@ public final class CampaignText {
   }
 
   /** Returns a one-line summary of the findings and the runs' outcomes, for a list of campaigns. */
-  public static String line(CampaignComparison comparison) {
-    Campaign campaign = comparison.now().campaign();
-    String sentence = sentence(campaign, comparison.findings());
-    String runs = runs(campaign);
-    return sentence.startsWith(runs) ? sentence : sentence + "; " + runs;
+  public static String summaryLine(CampaignComparison comparison) {
+    Campaign campaign = comparison.current().campaign();
+    String headline = headline(campaign, comparison.findings());
+    String runs = describeRuns(campaign);
+    return headline.startsWith(runs) ? headline : headline + "; " + runs;
   }
 
   /** Returns how the runs ended: {@code 27 of 30 runs passed, 3 were inconclusive}. */
-  public static String runs(Campaign campaign) {
+  public static String describeRuns(Campaign campaign) {
     Tally tally = Tally.of(campaign.cells());
     List<String> parts = new ArrayList<>();
     parts.add(
-        tally.good()
+        tally.allPassed()
             ? tally.runs() == 1 ? "the only run passed" : "all " + tally.runs() + " runs passed"
             : tally.passed() + " of " + NumberText.count(tally.runs(), "run") + " passed");
     int accepted = accepted(campaign);
-    if (tally.broken() > accepted) {
-      parts.add(tally.broken() - accepted + " failed");
+    if (tally.failed() > accepted) {
+      parts.add(tally.failed() - accepted + " failed");
     }
     if (accepted > 0) {
       parts.add(accepted + " had only accepted findings");
     }
-    if (tally.undecided() > 0) {
-      parts.add(tally.undecided() + (tally.undecided() == 1 ? " was" : " were") + " inconclusive");
+    if (tally.inconclusive() > 0) {
+      parts.add(
+          tally.inconclusive() + (tally.inconclusive() == 1 ? " was" : " were") + " inconclusive");
     }
-    int untested = campaign.ended() == null ? 0 : campaign.untested().size();
-    return ScreenText.listed(parts)
+    int untested = campaign.ended() == null ? 0 : campaign.untestedConfigurations().size();
+    return ScreenText.joinWithAnd(parts)
         + (untested == 0
             ? ""
             : ", but " + NumberText.count(untested, "configuration") + " never ran");
   }
 
   /** Describes how many runs did not start, and why. Returns an empty string if all did. */
-  static String missing(Campaign campaign) {
-    List<Cell> cells = campaign.shardCells();
-    long left = cells.stream().filter(cell -> cell.outcome() == null).count();
-    if (left == 0) {
+  static String describeUnstartedRuns(Campaign campaign) {
+    List<CampaignCell> cells = campaign.shardCells();
+    long unstarted = cells.stream().filter(cell -> cell.outcome() == null).count();
+    if (unstarted == 0) {
       return "";
     }
     return "%s of %s did not start: %s"
-        .formatted(NumberText.count(left), NumberText.count(cells.size(), "run"), whyNot(campaign));
+        .formatted(
+            NumberText.count(unstarted),
+            NumberText.count(cells.size(), "run"),
+            notStartedReason(campaign));
   }
 
   /** Describes the inconclusive runs that were replaced. Returns an empty string if none was. */
-  static String replaced(Campaign campaign) {
+  static String describeReplacedRuns(Campaign campaign) {
     List<RunOutcome> replaced =
         campaign.cells().stream().flatMap(cell -> cell.replaced().stream()).toList();
     return replaced.isEmpty()
@@ -136,7 +140,7 @@ public final class CampaignText {
   static List<String> notes(Campaign campaign) {
     return Stream.concat(
             campaign.skipped().stream().map(group -> "Skipped " + group),
-            Stream.of(replaced(campaign)).filter(text -> !text.isEmpty()))
+            Stream.of(describeReplacedRuns(campaign)).filter(text -> !text.isEmpty()))
         .toList();
   }
 
@@ -144,15 +148,16 @@ public final class CampaignText {
    * Lists the system's own assertions that should be reached in at least one run but never were.
    * Returns an empty string if there are none.
    */
-  static String neverReached(Campaign campaign) {
+  static String describeUnreachedAssertions(Campaign campaign) {
     Map<String, Boolean> reached = new TreeMap<>();
     campaign
         .outcomes()
         .forEach(outcome ->
             outcome
                 .assertions()
-                .forEach((message, was) -> reached.merge(message, was, Boolean::logicalOr)));
-    reached.values().removeIf(was -> was);
+                .forEach((message, wasReached) ->
+                    reached.merge(message, wasReached, Boolean::logicalOr)));
+    reached.values().removeIf(wasReached -> wasReached);
     return reached.isEmpty()
         ? ""
         : "never reached in %s: %s"
@@ -161,22 +166,22 @@ public final class CampaignText {
                 String.join("; ", reached.keySet()));
   }
 
-  static String whyNot(Campaign campaign) {
+  static String notStartedReason(Campaign campaign) {
     return campaign.ended() == null
         ? "the campaign is still running, was interrupted, or is missing a shard"
-        : "the time limit was reached" + slowness(campaign);
+        : "the time limit was reached" + describeSlowdown(campaign);
   }
 
   /** Names slow runs as the cause if some configurations never ran. */
-  private static String slowness(Campaign campaign) {
+  private static String describeSlowdown(Campaign campaign) {
     long actual = campaign.outcomes().stream().mapToLong(RunOutcome::durationNanos).sum();
     long expected =
         campaign.cells().stream()
             .filter(cell -> cell.outcome() != null)
-            .mapToLong(Cell::expectedNanos)
+            .mapToLong(CampaignCell::expectedNanos)
             .sum();
     double factor = (double) actual / Math.max(1, expected);
-    return campaign.untested().isEmpty() || factor < MIN_SLOWNESS
+    return campaign.untestedConfigurations().isEmpty() || factor < MIN_REPORTED_SLOWDOWN
         ? ""
         : String.format(
             Locale.ROOT,
@@ -188,15 +193,16 @@ public final class CampaignText {
    * Returns the number of inconclusive runs per reason, in the order of the cells. Reasons that
    * differ only in numbers and names are grouped under the first.
    */
-  static Map<String, Integer> undecided(Campaign campaign) {
+  static Map<String, Integer> inconclusiveReasons(Campaign campaign) {
     Map<String, String> firstReasons = new HashMap<>();
     Map<String, Integer> reasons = new LinkedHashMap<>();
     campaign.outcomes().stream()
-        .filter(outcome -> !outcome.decided())
+        .filter(outcome -> !outcome.conclusive())
         .map(RunOutcome::sentence)
-        .forEach(why ->
+        .forEach(reason ->
             reasons.merge(
-                firstReasons.computeIfAbsent(FindingKind.withoutParticulars(why), unused -> why),
+                firstReasons.computeIfAbsent(
+                    FindingKind.normalizeMessage(reason), unused -> reason),
                 1,
                 Integer::sum));
     return reasons;
@@ -205,7 +211,7 @@ public final class CampaignText {
   /** Returns the headline of the example run, or the kind if that run's headline is another. */
   static String claim(CampaignFinding finding) {
     return finding
-        .foundWith()
+        .otherMainFinding()
         .map(main -> finding.identity().kind().title() + ", in the same run as " + main.shortName())
         .orElseGet(() -> outcome(finding).sentence());
   }
@@ -214,9 +220,9 @@ public final class CampaignText {
    * Describes a run with only accepted findings: the reasons for accepting them, and the run's
    * headline.
    */
-  static String accepted(Campaign campaign, Cell cell) {
+  static String accepted(Campaign campaign, CampaignCell cell) {
     return Identity.allIn(cell).stream()
-        .map(finding -> Objects.requireNonNullElse(campaign.reason(finding), ""))
+        .map(finding -> Objects.requireNonNullElse(campaign.acceptanceReason(finding), ""))
         .distinct()
         .collect(
             Collectors.joining(
@@ -227,13 +233,14 @@ public final class CampaignText {
    * Returns one line of {@code accepted.yaml} for each new or known finding, without its reason:
    * {@code F-3f2a91c0: # register: Stale read}.
    */
-  public static List<String> toAccept(CampaignComparison comparison) {
+  public static List<String> acceptanceLines(CampaignComparison comparison) {
     return comparison.findings().stream()
-        .filter(finding -> finding.status().open())
+        .filter(finding -> finding.status().isOpen())
         .map(CampaignFinding::identity)
         .map(finding ->
-            "%s: # %s: %s".formatted(finding.shortName(), finding.scope(), finding.kind().title()))
-        .map(line -> ScreenText.fitting(line.replaceAll("\\s+", " "), ScreenText.WIDTH))
+            "%s: # %s: %s"
+                .formatted(finding.shortName(), finding.workloadScope(), finding.kind().title()))
+        .map(line -> ScreenText.truncate(line.replaceAll("\\s+", " "), ScreenText.WIDTH))
         .toList();
   }
 
@@ -245,14 +252,14 @@ public final class CampaignText {
    * Describes where a finding occurs: {@code raft, register workload: 2 of 6 runs in configuration
    * kill}.
    */
-  static String where(CampaignFinding finding) {
+  static String describeOccurrences(CampaignFinding finding) {
     return "%s, %s workload: %s of %s in %s"
         .formatted(
             Identity.withoutVersion(finding.identity().system()),
-            finding.identity().scope(),
-            finding.runs(),
-            NumberText.count(finding.tried(), "run"),
-            configurations(finding.places()));
+            finding.identity().workloadScope(),
+            finding.failingRuns(),
+            NumberText.count(finding.totalRuns(), "run"),
+            configurations(finding.configurations()));
   }
 
   /** Names the first few of {@code all} configurations, and counts the others. */
@@ -268,33 +275,38 @@ public final class CampaignText {
    * Describes when a finding was first or last seen, and the last campaign that passed before it
    * appeared.
    */
-  static String since(CampaignFinding finding) {
+  static String describeHistory(CampaignFinding finding) {
     String first =
         switch (finding.status()) {
           case NEW -> "first seen in this campaign";
-          case KNOWN -> "first seen " + campaign(finding.firstSeen());
+          case KNOWN -> "first seen " + describeCampaign(finding.firstSeen());
           case UNSEEN ->
               "last seen %s; too few runs since then to call it fixed"
-                      .formatted(campaign(finding.shownIn()))
-                  + (finding.accepted() == null ? "" : "; accepted: " + finding.accepted());
-          case ACCEPTED -> "accepted: " + finding.accepted();
+                      .formatted(describeCampaign(finding.exampleCampaign()))
+                  + (finding.acceptanceReason() == null
+                      ? ""
+                      : "; accepted: " + finding.acceptanceReason());
+          case ACCEPTED -> "accepted: " + finding.acceptanceReason();
           case FIXED ->
               "last seen "
-                  + campaign(finding.shownIn())
-                  + (finding.accepted() == null ? "" : "; you can remove it from accepted.yaml");
+                  + describeCampaign(finding.exampleCampaign())
+                  + (finding.acceptanceReason() == null
+                      ? ""
+                      : "; you can remove it from accepted.yaml");
         };
-    Kept good = finding.lastGood();
-    return good == null ? first : first + "; last passed " + campaign(good);
+    StoredCampaign lastPassed = finding.lastPassed();
+    return lastPassed == null ? first : first + "; last passed " + describeCampaign(lastPassed);
   }
 
   /** Identifies a campaign for readers, by its start time and what was tested. */
-  static String campaign(Kept kept) {
-    String tested = tested(kept.campaign());
-    return minute(kept.campaign().started()) + (tested.isEmpty() ? "" : " (" + tested + ")");
+  static String describeCampaign(StoredCampaign stored) {
+    String tested = testedVersions(stored.campaign());
+    return formatMinute(stored.campaign().started())
+        + (tested.isEmpty() ? "" : " (" + tested + ")");
   }
 
   /** Returns what was tested: the user's label, or else the systems' versions. */
-  static String tested(Campaign campaign) {
+  static String testedVersions(Campaign campaign) {
     return campaign.label() != null
         ? campaign.label()
         : campaign.cells().stream()
@@ -304,7 +316,7 @@ public final class CampaignText {
             .collect(Collectors.joining(", "));
   }
 
-  static String minute(Instant instant) {
-    return MINUTE.format(instant);
+  static String formatMinute(Instant instant) {
+    return MINUTE_FORMAT.format(instant);
   }
 }

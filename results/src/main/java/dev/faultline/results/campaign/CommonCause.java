@@ -34,7 +34,7 @@ final class CommonCause {
 
   /** Reports whether exactly one run failed. */
   static boolean hasOneFailedRun(Campaign campaign) {
-    return ended(campaign, true).size() == 1;
+    return finishedCells(campaign, true).size() == 1;
   }
 
   /**
@@ -42,45 +42,47 @@ final class CommonCause {
    * nothing distinguishes them.
    */
   static String of(Campaign campaign) {
-    List<Cell> broken = ended(campaign, true);
-    if (broken.isEmpty()) {
+    List<CampaignCell> failed = finishedCells(campaign, true);
+    if (failed.isEmpty()) {
       return "";
     }
     Set<String> bugs = new LinkedHashSet<>();
-    broken.forEach(cell -> bugs.add(cell.deviation() == null ? "" : cell.deviation()));
+    failed.forEach(cell -> bugs.add(cell.deviation() == null ? "" : cell.deviation()));
     if (bugs.size() == 1 && !bugs.contains("")) {
       return "the bug '%s' was injected on purpose".formatted(bugs.iterator().next())
-          + (broken.size() == 1 ? "" : " in all failed runs");
+          + (failed.size() == 1 ? "" : " in all failed runs");
     }
-    if (broken.size() < 2) {
+    if (failed.size() < 2) {
       return "";
     }
-    String all = "all " + NumberText.count(broken.size()) + " failed runs";
-    Set<String> sharedFailures = shared(broken, CommonCause::nodeFailures);
+    String subject = "all " + NumberText.count(failed.size()) + " failed runs";
+    Set<String> sharedFailures = shared(failed, CommonCause::nodeFailures);
     if (!sharedFailures.isEmpty()) {
-      return all + " have the same finding (" + sharedFailures.iterator().next() + ")";
+      return subject + " have the same finding (" + sharedFailures.iterator().next() + ")";
     }
-    List<Cell> passed = ended(campaign, false);
-    Set<String> traits = shared(broken, CommonCause::traits);
+    List<CampaignCell> passed = finishedCells(campaign, false);
+    Set<String> traits = shared(failed, CommonCause::traits);
     passed.forEach(cell -> traits.removeAll(traits(cell)));
     return passed.isEmpty() || traits.isEmpty()
         ? ""
         : "%s have %s, unlike the %s that passed"
             .formatted(
-                all, ScreenText.listed(List.copyOf(traits)), NumberText.count(passed.size()));
+                subject,
+                ScreenText.joinWithAnd(List.copyOf(traits)),
+                NumberText.count(passed.size()));
   }
 
-  private static List<Cell> ended(Campaign campaign, boolean broken) {
+  private static List<CampaignCell> finishedCells(Campaign campaign, boolean failed) {
     return campaign.cells().stream()
         .filter(cell -> {
           RunOutcome outcome = cell.outcome();
-          return outcome != null && (broken ? outcome.broken() : outcome.passed());
+          return outcome != null && (failed ? outcome.failed() : outcome.passed());
         })
         .toList();
   }
 
   /** Returns the attributes in which configurations can differ. */
-  private static List<String> traits(Cell cell) {
+  private static List<String> traits(CampaignCell cell) {
     List<String> traits = new ArrayList<>();
     cell.faults().forEach(fault -> traits.add("the fault " + fault));
     traits.add("the system " + cell.describeSystem());
@@ -94,16 +96,17 @@ final class CommonCause {
    * Returns the titles of the run's crashes, invariant violations and internal errors, as the nodes
    * reported them.
    */
-  private static List<String> nodeFailures(Cell cell) {
+  private static List<String> nodeFailures(CampaignCell cell) {
     return Objects.requireNonNull(cell.outcome()).kinds().stream()
         .filter(kind -> kind.checker().equals("logs"))
         .map(FindingKind::title)
         .toList();
   }
 
-  private static Set<String> shared(List<Cell> cells, Function<Cell, List<String>> words) {
-    Set<String> shared = new LinkedHashSet<>(words.apply(cells.getFirst()));
-    cells.forEach(cell -> shared.retainAll(words.apply(cell)));
+  private static Set<String> shared(
+      List<CampaignCell> cells, Function<CampaignCell, List<String>> attributesOf) {
+    Set<String> shared = new LinkedHashSet<>(attributesOf.apply(cells.getFirst()));
+    cells.forEach(cell -> shared.retainAll(attributesOf.apply(cell)));
     return shared;
   }
 }

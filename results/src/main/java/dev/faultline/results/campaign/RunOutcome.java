@@ -73,7 +73,7 @@ public record RunOutcome(
   }
 
   /** Returns the outcome of a run that was checked. */
-  public static RunOutcome of(FinishedRun run, Path campaign, @Nullable String again) {
+  public static RunOutcome of(FinishedRun run, Path campaign, @Nullable String reproduceCommand) {
     RunSummary summary = run.summary();
     VersionTimeline versions = VersionTimeline.of(FaultWindows.of(run.history()));
     Map<String, Boolean> assertions = new TreeMap<>();
@@ -81,15 +81,15 @@ public record RunOutcome(
     return new RunOutcome(
         summary.verdict(),
         summary.exitCode(),
-        run.sentence(),
+        run.headline(),
         FindingKind.allIn(run.results()),
         summary.systemVersion(),
         summary.started(),
         summary.durationNanos(),
         summary.operations(),
         summary.recoveryNanos(),
-        seenFrom(campaign, run.directory()),
-        again,
+        relativePath(campaign, run.directory()),
+        reproduceCommand,
         summary.exitCode() == 0 ? null : run.screen(ScreenStyle.STORED),
         assertions,
         SeriesEvidence.of(run.history(), run.results()),
@@ -102,7 +102,7 @@ public record RunOutcome(
    * Returns {@code run} relative to {@code campaign}. Both are made absolute first, because often
    * only one of them is.
    */
-  private static String seenFrom(Path campaign, Path run) {
+  private static String relativePath(Path campaign, Path run) {
     Path from = campaign.toAbsolutePath().normalize();
     return from.relativize(run.toAbsolutePath().normalize()).toString().replace('\\', '/');
   }
@@ -113,13 +113,13 @@ public record RunOutcome(
    * @param code {@link ExitCode#NOT_READY} if it could not be started
    */
   public static RunOutcome notChecked(
-      ExitCode code, String why, String screen, Instant started, long durationNanos) {
+      ExitCode code, String reason, String screen, Instant started, long durationNanos) {
     String verdict = code == ExitCode.NOT_READY ? NOT_STARTED : "UNKNOWN";
     int status = code.status();
     return new RunOutcome(
         verdict,
         status,
-        why,
+        reason,
         List.of(),
         null,
         started,
@@ -145,12 +145,12 @@ public record RunOutcome(
     return exitCode == ExitCode.VALID.status();
   }
 
-  public boolean broken() {
+  public boolean failed() {
     return verdict.equals("INVALID");
   }
 
   /** Reports whether the run was conclusive: it either passed or found a violation. */
-  public boolean decided() {
-    return passed() || broken();
+  public boolean conclusive() {
+    return passed() || failed();
   }
 }

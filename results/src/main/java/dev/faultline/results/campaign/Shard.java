@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  */
 public record Shard(int number, int of) {
 
-  public static final Shard WHOLE = new Shard(1, 1);
+  public static final Shard UNSHARDED = new Shard(1, 1);
 
   private static final int MAX_SHARDS = 10_000;
   private static final Pattern FORM = Pattern.compile("(\\d{1,5})/(\\d{1,5})");
@@ -49,35 +49,35 @@ public record Shard(int number, int of) {
     return parse(text, 0, "2/8 for the third of eight, counted from 0", "counted from 0, ");
   }
 
-  private static Shard parse(String text, int first, String example, String counted) {
+  private static Shard parse(String text, int firstNumber, String example, String numberingHint) {
     Matcher parts = FORM.matcher(text.strip());
-    int of = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
-    if (of == 0) {
+    int count = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
+    if (count == 0) {
       throw new IllegalArgumentException("'" + text + "' is not a valid shard; write " + example);
     }
-    int number = Integer.parseInt(parts.group(1)) - first + 1;
+    int number = Integer.parseInt(parts.group(1)) - firstNumber + 1;
     if (number == 0) {
       throw new IllegalArgumentException(
-          "'" + text + "' counts from 0; write 1/" + of + ", or --shard-index " + text);
+          "'" + text + "' counts from 0; write 1/" + count + ", or --shard-index " + text);
     }
-    if (number > of || of > MAX_SHARDS) {
+    if (number > count || count > MAX_SHARDS) {
       throw new IllegalArgumentException(
           "there is no shard %s; %sthe last one is %s/%s"
-              .formatted(text, counted, of - 1 + first, of));
+              .formatted(text, numberingHint, count - 1 + firstNumber, count));
     }
-    return new Shard(number, of);
+    return new Shard(number, count);
   }
 
-  public boolean whole() {
+  public boolean unsharded() {
     return of == 1;
   }
 
-  /** Returns the shards that are missing from {@code given}, which must all belong to one job. */
-  public static List<Shard> missing(List<Shard> given) {
-    int of = given.getFirst().of();
-    return IntStream.rangeClosed(1, of)
-        .mapToObj(number -> new Shard(number, of))
-        .filter(shard -> !given.contains(shard))
+  /** Returns the shards that are missing from {@code present}, which must all belong to one job. */
+  public static List<Shard> missing(List<Shard> present) {
+    int count = present.getFirst().of();
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(number -> new Shard(number, count))
+        .filter(shard -> !present.contains(shard))
         .toList();
   }
 
@@ -86,29 +86,31 @@ public record Shard(int number, int of) {
    *
    * @param parts the results of several machines, by their paths
    * @param shard returns a part's shard
-   * @param whole returns a value that must be equal for all parts of one job
+   * @param compatibilityKey returns a value that must be equal for all parts of one job
    * @throws StoredResultsException if a part belongs to a different job, or a shard occurs twice
    */
-  public static <T> List<T> inOrder(
-      Map<Path, T> parts, Function<T, Shard> shard, Function<T, Object> whole) {
+  public static <T> List<T> validateAndSort(
+      Map<Path, T> parts, Function<T, Shard> shard, Function<T, Object> compatibilityKey) {
     List<Map.Entry<Path, T>> sorted = new ArrayList<>(parts.entrySet());
     sorted.sort(Comparator.comparingInt(part -> shard.apply(part.getValue()).number()));
     for (int i = 1; i < sorted.size(); i++) {
-      Map.Entry<Path, T> one = sorted.get(i - 1);
+      Map.Entry<Path, T> previous = sorted.get(i - 1);
       Map.Entry<Path, T> next = sorted.get(i);
-      Shard first = shard.apply(one.getValue());
+      Shard first = shard.apply(previous.getValue());
       Shard second = shard.apply(next.getValue());
       if (first.of() != second.of()
-          || !whole.apply(one.getValue()).equals(whole.apply(next.getValue()))) {
+          || !compatibilityKey
+              .apply(previous.getValue())
+              .equals(compatibilityKey.apply(next.getValue()))) {
         throw new StoredResultsException(
             ("%s and %s are not shards of the same job: their options or shard counts differ."
                     + " Use the same options on all machines, except for --shard.")
-                .formatted(one.getKey(), next.getKey()));
+                .formatted(previous.getKey(), next.getKey()));
       }
       if (first.equals(second)) {
         throw new StoredResultsException(
             "%s and %s are both shard %s; give only one of them."
-                .formatted(one.getKey(), next.getKey(), first));
+                .formatted(previous.getKey(), next.getKey(), first));
       }
     }
     return sorted.stream().map(Map.Entry::getValue).toList();
@@ -118,22 +120,22 @@ public record Shard(int number, int of) {
    * Returns the names of the cells in this shard. Cells are assigned greedily, longest first, each
    * to the least loaded shard.
    */
-  Set<String> names(List<Cell> cells) {
-    List<Cell> longestFirst = new ArrayList<>(cells);
-    longestFirst.sort(Comparator.comparingLong(Cell::expectedNanos).reversed());
+  Set<String> names(List<CampaignCell> cells) {
+    List<CampaignCell> longestFirst = new ArrayList<>(cells);
+    longestFirst.sort(Comparator.comparingLong(CampaignCell::expectedNanos).reversed());
     long[] loads = new long[of];
-    Set<String> mine = new HashSet<>();
-    for (Cell cell : longestFirst) {
-      int least = 0;
+    Set<String> assigned = new HashSet<>();
+    for (CampaignCell cell : longestFirst) {
+      int leastLoaded = 0;
       for (int i = 1; i < of; i++) {
-        least = loads[i] < loads[least] ? i : least;
+        leastLoaded = loads[i] < loads[leastLoaded] ? i : leastLoaded;
       }
-      loads[least] += Math.max(1, cell.expectedNanos());
-      if (least == number - 1) {
-        mine.add(cell.name());
+      loads[leastLoaded] += Math.max(1, cell.expectedNanos());
+      if (leastLoaded == number - 1) {
+        assigned.add(cell.name());
       }
     }
-    return mine;
+    return assigned;
   }
 
   @Override

@@ -17,30 +17,31 @@ import java.util.Objects;
  */
 public record VerdictTable(Campaign campaign) {
 
-  private static final List<String> HEAD = List.of("system", "version", "cluster", "faults");
-  private static final String NOTHING = "–";
+  private static final List<String> HEADER = List.of("system", "version", "cluster", "faults");
+  private static final String EMPTY_CELL = "–";
 
   @Override
   public String toString() {
-    List<String> workloads = campaign.cells().stream().map(Cell::workload).distinct().toList();
-    Map<List<String>, List<Cell>> lines =
+    List<String> workloads =
+        campaign.cells().stream().map(CampaignCell::workload).distinct().toList();
+    Map<List<String>, List<CampaignCell>> cellsByRow =
         campaign.cells().stream()
-            .collect(groupingBy(VerdictTable::tested, LinkedHashMap::new, toList()));
+            .collect(groupingBy(VerdictTable::rowKey, LinkedHashMap::new, toList()));
     List<List<String>> rows = new ArrayList<>();
-    lines.forEach((tested, cells) -> {
-      List<String> row = new ArrayList<>(tested);
+    cellsByRow.forEach((rowKey, cells) -> {
+      List<String> row = new ArrayList<>(rowKey);
       row.add(1, versions(cells));
       for (String workload : workloads) {
         row.add(verdict(cells.stream().filter(cell -> cell.workload().equals(workload)).toList()));
       }
       rows.add(row);
     });
-    List<String> head = new ArrayList<>(HEAD);
+    List<String> head = new ArrayList<>(HEADER);
     head.addAll(workloads);
     return MarkdownDocument.tableOf(head, rows);
   }
 
-  private static List<String> tested(Cell cell) {
+  private static List<String> rowKey(CampaignCell cell) {
     String arguments = cell.options().get("arguments");
     return List.of(
         cell.describeSystem() + (arguments == null ? "" : ", " + arguments),
@@ -48,25 +49,25 @@ public record VerdictTable(Campaign campaign) {
         cell.describeFaults());
   }
 
-  private static String versions(List<Cell> cells) {
+  private static String versions(List<CampaignCell> cells) {
     String versionText =
         Campaign.outcomes(cells).stream()
             .map(RunOutcome::systemVersion)
             .filter(Objects::nonNull)
             .distinct()
             .collect(joining(", "));
-    return versionText.isEmpty() ? NOTHING : versionText;
+    return versionText.isEmpty() ? EMPTY_CELL : versionText;
   }
 
   /** Returns the worst verdict of the cells' runs: INVALID, then any other that did not pass. */
-  private static String verdict(List<Cell> cells) {
+  private static String verdict(List<CampaignCell> cells) {
     List<RunOutcome> outcomes = Campaign.outcomes(cells);
     return outcomes.isEmpty()
-        ? NOTHING
+        ? EMPTY_CELL
         : outcomes.stream()
-            .filter(RunOutcome::broken)
+            .filter(RunOutcome::failed)
             .findFirst()
-            .or(() -> outcomes.stream().filter(one -> !one.passed()).findFirst())
+            .or(() -> outcomes.stream().filter(outcome -> !outcome.passed()).findFirst())
             .orElse(outcomes.getFirst())
             .verdict();
   }
@@ -75,10 +76,10 @@ public record VerdictTable(Campaign campaign) {
    * Returns {@code page} with its last verdict table replaced by this one, or with this one
    * appended if it has none. All other text is kept, and the table uses the page's line ends.
    */
-  public String into(String page) {
+  public String insertInto(String page) {
     String lineEnd = page.contains("\r\n") ? "\r\n" : "\n";
     String table = toString().replace("\n", lineEnd);
-    int from = page.lastIndexOf("| " + String.join(" | ", HEAD) + " |");
+    int from = page.lastIndexOf("| " + String.join(" | ", HEADER) + " |");
     if (from < 0) {
       return page.stripTrailing() + lineEnd + lineEnd + table;
     }

@@ -29,7 +29,7 @@ public sealed interface ComparedRun {
    *
    * @param figures the durations and counts measured in the simulator, if the run was simulated
    */
-  record Judged(
+  record Checked(
       String system,
       int round,
       Path directory,
@@ -38,7 +38,7 @@ public sealed interface ComparedRun {
       RunStatistics statistics,
       ServerMetrics metrics,
       Map<String, String> settings,
-      Map<RunFigure, Double> figures)
+      Map<RunMetric, Double> figures)
       implements ComparedRun {}
 
   /** A run that could not be started. */

@@ -8,7 +8,7 @@ import dev.faultline.results.text.MarkdownDocument;
 import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ShellCommand;
-import dev.faultline.results.text.SideBySide;
+import dev.faultline.results.text.SideBySideTable;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ public final class ComparisonReport {
   private final SystemComparison comparison;
   private final List<SystemStatistics> systems;
   private final List<String> sentences = new ArrayList<>();
-  private final SideBySide<SystemStatistics> table;
+  private final SideBySideTable<SystemStatistics> table;
 
   public ComparisonReport(SystemComparison comparison) {
     this.comparison = comparison;
@@ -42,13 +42,13 @@ public final class ComparisonReport {
     List<String> conclusion = comparison.conclusion();
     int first = Math.min(1, conclusion.size());
     sentences.addAll(conclusion.subList(0, first));
-    systems.forEach(this::counterexample);
+    systems.forEach(this::addCounterexample);
     sentences.addAll(conclusion.subList(first, conclusion.size()));
-    test();
+    addWorkloadSentence();
   }
 
   public String verdict() {
-    return comparison.verdict().word();
+    return comparison.verdict().label();
   }
 
   /** Returns the first sentences, which explain the verdict. */
@@ -60,7 +60,7 @@ public final class ComparisonReport {
     return sentences;
   }
 
-  public SideBySide<SystemStatistics> table() {
+  public SideBySideTable<SystemStatistics> table() {
     return table;
   }
 
@@ -70,8 +70,8 @@ public final class ComparisonReport {
     sentences.stream()
         .skip(HEADLINE_SENTENCES)
         .forEach(sentence -> screen.lines(style.wrap("  ", sentence)));
-    screen.lines(table.lines(style.width()).stream().map(style::paint).toList());
-    return screen.endWith("report", ShellCommand.portable(directory.resolve("compare.html")));
+    screen.lines(table.lines(style.width()).stream().map(style::colourVerdicts).toList());
+    return screen.endWith("report", ShellCommand.portablePath(directory.resolve("compare.html")));
   }
 
   public String markdown() {
@@ -87,25 +87,26 @@ public final class ComparisonReport {
    * Adds a sentence about the common workload and faults. Files of older releases lack these
    * settings.
    */
-  private void test() {
-    Map<String, String> same = new HashMap<>();
+  private void addWorkloadSentence() {
+    Map<String, String> commonSettings = new HashMap<>();
     comparison.settings().stream()
         .filter(Setting::same)
-        .forEach(setting -> same.put(setting.name(), setting.values().values().iterator().next()));
-    if (same.getOrDefault(FAULTS, "").contains(SystemComparison.OR)) {
+        .forEach(setting ->
+            commonSettings.put(setting.name(), setting.values().values().iterator().next()));
+    if (commonSettings.getOrDefault(FAULTS, "").contains(SystemComparison.VALUE_SEPARATOR)) {
       return; // The faults differ between rounds.
     }
-    if (same.containsKey(WORKLOAD) && same.containsKey(FAULTS)) {
+    if (commonSettings.containsKey(WORKLOAD) && commonSettings.containsKey(FAULTS)) {
       sentences.add(
           "All systems ran the %s workload with %s."
-              .formatted(same.get(WORKLOAD), same.get(FAULTS)));
+              .formatted(commonSettings.get(WORKLOAD), commonSettings.get(FAULTS)));
     }
   }
 
-  private void counterexample(SystemStatistics system) {
+  private void addCounterexample(SystemStatistics system) {
     Counterexample found = system.counterexample();
     if (found != null) {
-      String claim = ComparisonTable.cut(found.claim());
+      String claim = ComparisonTable.truncate(found.claim());
       sentences.add(
           "%s, round %s: %s; see %s"
               .formatted(system.system(), found.round(), claim, found.directory()));

@@ -14,7 +14,7 @@ import dev.faultline.results.compare.SystemStatistics.RecoveryRow;
 import dev.faultline.results.compare.SystemStatistics.RunRow;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
-import dev.faultline.results.text.SideBySide;
+import dev.faultline.results.text.SideBySideTable;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,42 +31,42 @@ import org.jspecify.annotations.Nullable;
 /** Builds the table that shows the statistics of all compared systems side by side. */
 final class ComparisonTable {
 
-  private static final String NOTHING = "–";
+  private static final String EMPTY_CELL = "–";
   private static final String NOT_REPORTED = "not reported";
   private static final int MAX_ERRORS = 3;
-  private static final int LONGEST_TEXT = 240;
+  private static final int MAX_TEXT_LENGTH = 240;
   private static final List<String> WORST_FIRST =
       List.of("INVALID", "UNKNOWN", NOT_STARTED, "VALID");
 
   private final SystemComparison comparison;
   private final List<SystemStatistics> systems;
-  private final SideBySide<SystemStatistics> table;
+  private final SideBySideTable<SystemStatistics> table;
 
   private ComparisonTable(SystemComparison comparison) {
     this.comparison = comparison;
     this.systems = comparison.systems();
-    this.table = new SideBySide<>(systems, SystemStatistics::description);
+    this.table = new SideBySideTable<>(systems, SystemStatistics::description);
   }
 
-  static SideBySide<SystemStatistics> of(SystemComparison comparison) {
+  static SideBySideTable<SystemStatistics> of(SystemComparison comparison) {
     ComparisonTable rows = new ComparisonTable(comparison);
     rows.verdicts();
     rows.operations();
     rows.latencies();
     rows.slowdowns();
-    rows.figures();
+    rows.simulatedMetrics();
     rows.faults();
     rows.servers();
     rows.settings(false);
-    rows.during();
+    rows.perFaultSections();
     rows.settings(true);
     rows.runs();
     return rows.table;
   }
 
   /** Truncates a long text. */
-  static String cut(String text) {
-    return text.length() > LONGEST_TEXT ? text.substring(0, LONGEST_TEXT) + "…" : text;
+  static String truncate(String text) {
+    return text.length() > MAX_TEXT_LENGTH ? text.substring(0, MAX_TEXT_LENGTH) + "…" : text;
   }
 
   private void verdicts() {
@@ -75,7 +75,8 @@ final class ComparisonTable {
     if (systems.stream().anyMatch(system -> !firstReason(system).isEmpty())) {
       table.row("reason", ComparisonTable::firstReason);
     }
-    for (String checker : all(system -> system.checks().stream().map(CheckRow::checker).toList())) {
+    for (String checker :
+        unionOf(system -> system.checks().stream().map(CheckRow::checker).toList())) {
       table.row(
           checker.equals("logs") ? "logs, invariants" : checker,
           system ->
@@ -83,7 +84,7 @@ final class ComparisonTable {
                   .filter(check -> check.checker().equals(checker))
                   .map(check -> verdicts(verdict -> check.verdicts().getOrDefault(verdict, 0)))
                   .findFirst()
-                  .orElse(NOTHING));
+                  .orElse(EMPTY_CELL));
     }
   }
 
@@ -105,34 +106,34 @@ final class ComparisonTable {
         .map(RunRow::reason)
         .filter(Objects::nonNull)
         .findFirst()
-        .map(ComparisonTable::cut)
+        .map(ComparisonTable::truncate)
         .orElse("");
   }
 
   private void operations() {
     table.section("operations; rates are the median (min–max) of all rounds");
-    figure("outcomes", system -> system.allOperations().words());
-    figure("ok per second", system -> throughput(system, MAIN_PHASE));
-    figure("  without faults", system -> throughput(system, OUTSIDE_FAULTS));
-    figure("failed with", system -> errors(system.errors(), true));
-    figure("unknown after", system -> errors(system.errors(), false));
+    addRow("outcomes", system -> system.allOperations().format());
+    addRow("ok per second", system -> throughput(system, MAIN_PHASE));
+    addRow("  without faults", system -> throughput(system, OUTSIDE_FAULTS));
+    addRow("failed with", system -> errors(system.errors(), true));
+    addRow("unknown after", system -> errors(system.errors(), false));
   }
 
   private static String throughput(SystemStatistics system, String condition) {
-    return words(system.condition(condition).map(ConditionRow::okPerSecond).orElse(null));
+    return format(system.condition(condition).map(ConditionRow::okPerSecond).orElse(null));
   }
 
   /** Formats the most frequent errors: {@code not-leader 12, timeout 3}. */
   private static String errors(List<ErrorCount> errors, boolean definite) {
     List<ErrorCount> shown = errors.stream().filter(e -> e.definite() == definite).toList();
-    int left = shown.size() - MAX_ERRORS;
+    int omitted = shown.size() - MAX_ERRORS;
     return shown.isEmpty()
         ? "none"
         : shown.stream()
                 .limit(MAX_ERRORS)
                 .map(error -> error.code() + " " + NumberText.count(error.count()))
                 .collect(joining(", "))
-            + (left > 0 ? ", … " + left + " more" : "");
+            + (omitted > 0 ? ", … " + omitted + " more" : "");
   }
 
   private void latencies() {
@@ -144,7 +145,7 @@ final class ComparisonTable {
 
   private void latency(
       String label, String f, String condition, Function<ConditionRow, Quantiles> quantiles) {
-    figure(
+    addRow(
         label,
         system ->
             system
@@ -155,38 +156,40 @@ final class ComparisonTable {
   }
 
   private static String millis(Quantiles quantiles) {
-    return ScreenText.unbroken(
+    return ScreenText.nonBreaking(
         Stream.of(quantiles.p50Nanos(), quantiles.p99Nanos(), quantiles.maxNanos())
             .map(nanos -> NumberText.rounded(nanos / 1e6))
             .collect(joining(" / ")));
   }
 
   private void slowdowns() {
-    if (comparison.slowdowns().stream().anyMatch(one -> one.rounds() > 0)) {
+    if (comparison.slowdowns().stream().anyMatch(slowdown -> slowdown.rounds() > 0)) {
       factors(
           "slowdown relative to ",
           comparison.slowdowns(),
-          of -> of.equals(Slowdown.THROUGHPUT) ? of : of + " latency");
+          metric -> metric.equals(Slowdown.THROUGHPUT) ? metric : metric + " latency");
     }
   }
 
-  private void figures() {
+  private void simulatedMetrics() {
     if (!comparison.figures().isEmpty()) {
-      factors("ratio to ", comparison.figures(), of -> RunFigure.of(of).label());
+      factors("ratio to ", comparison.figures(), metric -> RunMetric.of(metric).label());
     }
   }
 
-  private void factors(String what, List<Slowdown> factors, UnaryOperator<String> label) {
-    table.section(what + systems.getFirst().system() + " (confidence interval)");
+  private void factors(String titlePrefix, List<Slowdown> factors, UnaryOperator<String> label) {
+    table.section(titlePrefix + systems.getFirst().system() + " (confidence interval)");
     factors.stream()
         .map(Slowdown::of)
         .distinct()
-        .forEach(of ->
-            figure(
-                label.apply(of),
+        .forEach(metric ->
+            addRow(
+                label.apply(metric),
                 system ->
                     factors.stream()
-                        .filter(one -> one.system().equals(system.system()) && one.of().equals(of))
+                        .filter(slowdown ->
+                            slowdown.system().equals(system.system())
+                                && slowdown.of().equals(metric))
                         .map(Slowdown::toString)
                         .findFirst()
                         .orElse("1")));
@@ -194,15 +197,15 @@ final class ComparisonTable {
 
   private void faults() {
     table.section("availability during faults (operations that got a response)");
-    kinds().forEach(kind -> figure(kind, system -> answered(system, kind)));
+    faultKinds().forEach(kind -> addRow(kind, system -> responseRate(system, kind)));
     recovery("first success after a fault: median (min–max)", row -> row.afterEnd().toString());
-    recovery("longest outage", row -> longest(row.outage()));
+    recovery("longest outage", row -> formatMax(row.outage()));
   }
 
   private void recovery(String title, Function<RecoveryRow, String> cell) {
     table.section(title);
-    for (String kind : kinds()) {
-      figure(kind, system -> system.recoveryFrom(kind).map(cell).orElse("no such fault"));
+    for (String kind : faultKinds()) {
+      addRow(kind, system -> system.recoveryFrom(kind).map(cell).orElse("no such fault"));
     }
   }
 
@@ -210,19 +213,19 @@ final class ComparisonTable {
    * Formats the percentage of operations that got a response. It rounds down, so 100% means all of
    * them.
    */
-  private static String answered(SystemStatistics system, String kind) {
+  private static String responseRate(SystemStatistics system, String kind) {
     return system
         .condition(kind)
         .filter(row -> row.total() > 0)
         .map(row ->
             String.format(
                 Locale.ROOT, "%.1f%%", Math.floor(1000.0 * row.answered() / row.total()) / 10))
-        .orElse(NOTHING);
+        .orElse(EMPTY_CELL);
   }
 
   private void servers() {
     table.section("servers, per run");
-    figure("leader changes", system -> words(system.leaderChanges()));
+    addRow("leader changes", system -> format(system.leaderChanges()));
     metric("peak memory", system -> system.metrics().memoryBytes(), NumberText::bytes);
     metric("CPU time", mean(ServerMetrics::processorNanos), NumberText::duration);
     metric("log bytes written", mean(ServerMetrics::writtenBytes), NumberText::bytes);
@@ -233,21 +236,23 @@ final class ComparisonTable {
   private static Function<SystemStatistics, @Nullable Long> mean(
       Function<ServerMetrics, @Nullable Long> sum) {
     return system -> {
-      Long all = sum.apply(system.metrics());
+      Long total = sum.apply(system.metrics());
       int runs = system.runs().size() - system.runsWith(NOT_STARTED);
-      return all == null || runs == 0 ? null : all / runs;
+      return total == null || runs == 0 ? null : total / runs;
     };
   }
 
   /** Adds a row for a server metric, if any system reports it. */
   private <F> void metric(
-      String label, Function<SystemStatistics, @Nullable F> figure, Function<F, String> words) {
-    if (systems.stream().anyMatch(system -> figure.apply(system) != null)) {
-      figure(
+      String label,
+      Function<SystemStatistics, @Nullable F> extractor,
+      Function<F, String> formatter) {
+    if (systems.stream().anyMatch(system -> extractor.apply(system) != null)) {
+      addRow(
           label,
           system -> {
-            F value = figure.apply(system);
-            return value == null ? NOT_REPORTED : words.apply(value);
+            F value = extractor.apply(system);
+            return value == null ? NOT_REPORTED : formatter.apply(value);
           });
     }
   }
@@ -262,15 +267,15 @@ final class ComparisonTable {
                 setting
                     .values()
                     .getOrDefault(system.system(), NOT_REPORTED)
-                    .replace(SystemComparison.NOT_TOLD, NOT_REPORTED));
+                    .replace(SystemComparison.UNREPORTED, NOT_REPORTED));
       }
     }
   }
 
-  private void during() {
+  private void perFaultSections() {
     table.section("successful operations per second, by phase or fault", false);
-    all(system -> system.conditions().stream().map(ConditionRow::condition).toList())
-        .forEach(condition -> figure(condition, system -> throughput(system, condition)));
+    unionOf(system -> system.conditions().stream().map(ConditionRow::condition).toList())
+        .forEach(condition -> addRow(condition, system -> throughput(system, condition)));
     table.section("latency in ms during faults: p50 / p99 / max", false);
     latenciesDuringFaults(ConditionRow::raw);
     table.section("latency in ms during faults, corrected for coordinated omission", false);
@@ -279,14 +284,14 @@ final class ComparisonTable {
 
   private void latenciesDuringFaults(Function<ConditionRow, Quantiles> quantiles) {
     for (String f : functions()) {
-      kinds().forEach(kind -> latency(f + ", " + kind, f, kind, quantiles));
+      faultKinds().forEach(kind -> latency(f + ", " + kind, f, kind, quantiles));
     }
   }
 
   private void runs() {
     table.section("runs", false);
     for (Integer round :
-        new TreeSet<>(all(system -> system.runs().stream().map(RunRow::round).toList()))) {
+        new TreeSet<>(unionOf(system -> system.runs().stream().map(RunRow::round).toList()))) {
       table.row(
           "round " + round,
           system ->
@@ -294,45 +299,45 @@ final class ComparisonTable {
                   .filter(run -> run.round() == round)
                   .map(ComparisonTable::run)
                   .findFirst()
-                  .orElse(NOTHING));
+                  .orElse(EMPTY_CELL));
     }
   }
 
   private static String run(RunRow run) {
     return run.verdict()
-        + (run.reason() == null ? "" : ": " + cut(run.reason()))
+        + (run.reason() == null ? "" : ": " + truncate(run.reason()))
         + (run.seed() == null ? "" : ", seed " + run.seed())
         + (run.directory() == null ? "" : ", " + run.directory());
   }
 
   /** Adds a row, which shows a dash for any system whose runs all failed to start. */
-  private void figure(String label, Function<SystemStatistics, String> cell) {
+  private void addRow(String label, Function<SystemStatistics, String> cell) {
     table.row(
         label,
         system ->
-            system.runsWith(NOT_STARTED) == system.runs().size() ? NOTHING : cell.apply(system));
+            system.runsWith(NOT_STARTED) == system.runs().size() ? EMPTY_CELL : cell.apply(system));
   }
 
   private Set<String> functions() {
-    return all(system -> system.functions().keySet());
+    return unionOf(system -> system.functions().keySet());
   }
 
-  private Set<String> kinds() {
-    return all(system -> system.recovery().stream().map(row -> row.fault()).toList());
+  private Set<String> faultKinds() {
+    return unionOf(system -> system.recovery().stream().map(row -> row.fault()).toList());
   }
 
-  private <N> Set<N> all(Function<SystemStatistics, Collection<N>> names) {
+  private <N> Set<N> unionOf(Function<SystemStatistics, Collection<N>> names) {
     Set<N> all = new LinkedHashSet<>();
     systems.forEach(system -> all.addAll(names.apply(system)));
     return all;
   }
 
-  private static String longest(TimeSpread times) {
+  private static String formatMax(TimeSpread times) {
     Long max = times.maxNanos();
-    return max == null ? NOTHING : NumberText.duration(max);
+    return max == null ? EMPTY_CELL : NumberText.duration(max);
   }
 
-  private static String words(@Nullable Object figure) {
-    return figure == null ? NOTHING : figure.toString();
+  private static String format(@Nullable Object value) {
+    return value == null ? EMPTY_CELL : value.toString();
   }
 }

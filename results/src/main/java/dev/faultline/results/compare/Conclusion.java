@@ -27,17 +27,17 @@ import java.util.stream.Stream;
 record Conclusion(
     List<SystemStatistics> systems,
     List<Slowdown> slowdowns,
-    List<Slowdown> figures,
-    PunctualRounds punctual) {
+    List<Slowdown> metricRatios,
+    OverloadedRoundFilter roundFilter) {
 
   private static final Comparator<Slowdown> GREATEST_FIRST =
-      Comparator.comparingDouble(Conclusion::either).reversed();
+      Comparator.comparingDouble(Conclusion::magnitude).reversed();
 
   /**
    * If a slowdown greater than this factor could go undetected, the systems are not called equally
    * fast.
    */
-  private static final double HIDDEN = 2;
+  private static final double MAX_UNDETECTED_FACTOR = 2;
 
   /** The largest number of rounds worth recommending. */
   private static final int MAX_ROUNDS = 50;
@@ -46,18 +46,21 @@ record Conclusion(
       ExitCode verdict, List<SlowdownLimits.Row> limits, List<Setting> settings) {
     List<String> sentences = new ArrayList<>();
     for (SystemStatistics system : systems.subList(1, systems.size())) {
-      List<Slowdown> own =
-          slowdowns.stream().filter(one -> one.system().equals(system.system())).toList();
-      String recovery = recovery(system);
-      if (own.stream().anyMatch(one -> one.rounds() > 0)) {
-        String sentence = speed(system.system(), own) + recovery + ".";
+      List<Slowdown> systemSlowdowns =
+          slowdowns.stream().filter(slowdown -> slowdown.system().equals(system.system())).toList();
+      String recovery = describeRecovery(system);
+      if (systemSlowdowns.stream().anyMatch(slowdown -> slowdown.rounds() > 0)) {
+        String sentence = describeSpeed(system.system(), systemSlowdowns) + recovery + ".";
         sentences.remove(sentence); // Avoid duplicates of a sentence that names no system.
         sentences.add(sentence);
       } else if (recovery.contains(" recovers ")) {
         sentences.add(recovery.substring(2) + ".");
       }
     }
-    figures.stream().filter(Slowdown::wasSlower).map(Conclusion::more).forEach(sentences::add);
+    metricRatios.stream()
+        .filter(Slowdown::wasSlower)
+        .map(Conclusion::describeIncrease)
+        .forEach(sentences::add);
     sentences.addFirst(
         systems.stream()
             .map(system -> system.system() + " " + outcomes(system))
@@ -67,15 +70,15 @@ record Conclusion(
             || (verdict == ExitCode.UNKNOWN
                 && systems.stream().allMatch(system -> system.runsWith("UNKNOWN") == 0));
     sentences.addAll(limitsDecide ? 0 : sentences.size(), limits(limits));
-    notEstablished(limits)
+    unconfirmedLimitsWarning(limits)
         .ifPresent(sentence ->
             sentences.add(
                 verdict == ExitCode.VALID || (verdict == ExitCode.UNKNOWN && limitsDecide)
                     ? 0
                     : sentences.size(),
                 sentence));
-    punctual.sentence().ifPresent(sentences::add);
-    sentences.addAll(hidden());
+    roundFilter.overloadWarning().ifPresent(sentences::add);
+    sentences.addAll(describeDetectionLimits());
     String different =
         settings.stream().filter(Setting::differs).map(Setting::name).collect(joining(", "));
     if (systems.size() > 1 && !different.isEmpty()) {
@@ -88,19 +91,19 @@ record Conclusion(
    * Describes an increase in a simulated figure: {@code In new, an acknowledged write took 1.5
    * times as many syncs as in old.}
    */
-  private static String more(Slowdown one) {
-    RunFigure figure = RunFigure.of(one.of());
+  private static String describeIncrease(Slowdown slowdown) {
+    RunMetric figure = RunMetric.of(slowdown.of());
     return "In %s, %s took %s times %s as in %s."
         .formatted(
-            one.system(),
+            slowdown.system(),
             figure.subject(),
-            NumberText.rounded(Objects.requireNonNull(one.factor())),
-            figure.asMuch(),
-            one.baseline());
+            NumberText.rounded(Objects.requireNonNull(slowdown.factor())),
+            figure.comparativePhrase(),
+            slowdown.baseline());
   }
 
   private static String outcomes(SystemStatistics system) {
-    return ScreenText.listed(
+    return ScreenText.joinWithAnd(
         Stream.of(
                 clause(system, "INVALID", "had violations in"),
                 clause(system, "UNKNOWN", "was inconclusive in"),
@@ -110,15 +113,15 @@ record Conclusion(
             .toList());
   }
 
-  private static String clause(SystemStatistics system, String verdict, String did) {
+  private static String clause(SystemStatistics system, String verdict, String verb) {
     int runs = system.runsWith(verdict);
     int all = system.runs().size();
     if (runs == 0) {
       return "";
     }
     return runs < all
-        ? did + " " + runs + " of " + all + " rounds"
-        : did
+        ? verb + " " + runs + " of " + all + " rounds"
+        : verb
             + switch (all) {
               case 1 -> " its only round";
               case 2 -> " both rounds";
@@ -130,7 +133,7 @@ record Conclusion(
    * Returns {@code name}, with a caveat if the system had violations, for sentences that might
    * otherwise seem to praise it.
    */
-  private String named(String name) {
+  private String nameWithCaveat(String name) {
     return systems.stream()
             .anyMatch(system -> system.system().equals(name) && system.runsWith("INVALID") > 0)
         ? name + ", which had violations,"
@@ -138,55 +141,63 @@ record Conclusion(
   }
 
   /** Describes the speed of {@code system} relative to the baseline, which is the first system. */
-  private String speed(String system, List<Slowdown> own) {
-    String baseline = own.getFirst().baseline();
-    int rounds = own.stream().mapToInt(Slowdown::rounds).max().orElse(0);
+  private String describeSpeed(String system, List<Slowdown> systemSlowdowns) {
+    String baseline = systemSlowdowns.getFirst().baseline();
+    int rounds = systemSlowdowns.stream().mapToInt(Slowdown::rounds).max().orElse(0);
     if (rounds == 1) {
       return "One round is too few to compare speed";
     }
-    String slower = times(own.stream().filter(Slowdown::wasSlower).toList(), "slower");
-    String faster = times(own.stream().filter(Slowdown::wasFaster).toList(), "faster");
+    String slower =
+        formatFactors(systemSlowdowns.stream().filter(Slowdown::wasSlower).toList(), "slower");
+    String faster =
+        formatFactors(systemSlowdowns.stream().filter(Slowdown::wasFaster).toList(), "faster");
     if (slower.isEmpty() && faster.isEmpty()) {
-      return own.stream().anyMatch(one -> one.resolution() > HIDDEN)
+      return systemSlowdowns.stream()
+              .anyMatch(slowdown -> slowdown.resolution() > MAX_UNDETECTED_FACTOR)
           ? "The %s rounds vary too much to tell whether %s or %s is faster"
               .formatted(rounds, system, baseline)
           : "No significant difference in speed between " + baseline + " and " + system;
     }
-    String than = " than " + named(baseline);
-    return named(system)
+    String baselineSuffix = " than " + nameWithCaveat(baseline);
+    return nameWithCaveat(system)
         + " is "
         + (slower.isEmpty()
-            ? faster.formatted(than)
-            : slower.formatted(than) + (faster.isEmpty() ? "" : ", and " + faster.formatted("")));
+            ? faster.formatted(baselineSuffix)
+            : slower.formatted(baselineSuffix)
+                + (faster.isEmpty() ? "" : ", and " + faster.formatted("")));
   }
 
   /**
    * Returns a format string such as {@code 4.0 times slower%s at writes and 1.6 times in
    * throughput}. The placeholder is for the baseline.
    */
-  private static String times(List<Slowdown> all, String word) {
+  private static String formatFactors(List<Slowdown> all, String direction) {
     List<String> parts = new ArrayList<>();
-    for (Slowdown one : all.stream().sorted(GREATEST_FIRST).toList()) {
-      String which = parts.isEmpty() ? word + "%s " : "";
-      parts.add(NumberText.rounded(either(one)) + " times " + which + at(one.of()));
+    for (Slowdown slowdown : all.stream().sorted(GREATEST_FIRST).toList()) {
+      String directionPhrase = parts.isEmpty() ? direction + "%s " : "";
+      parts.add(
+          NumberText.rounded(magnitude(slowdown))
+              + " times "
+              + directionPhrase
+              + metricPhrase(slowdown.of()));
     }
-    return ScreenText.listed(parts);
+    return ScreenText.joinWithAnd(parts);
   }
 
   /** Returns the slowdown factor or its reciprocal, whichever is at least 1. */
-  private static double either(Slowdown one) {
-    double factor = Objects.requireNonNull(one.factor());
+  private static double magnitude(Slowdown slowdown) {
+    double factor = Objects.requireNonNull(slowdown.factor());
     return Math.max(factor, 1 / factor);
   }
 
   /** Names what a factor measures: {@code at writes}, {@code in throughput}. */
-  private static String at(String of) {
-    return switch (of) {
+  private static String metricPhrase(String metric) {
+    return switch (metric) {
       case Slowdown.THROUGHPUT -> "in throughput";
-      case "read", "write" -> "at " + of + "s";
+      case "read", "write" -> "at " + metric + "s";
       case "cas" -> "at compare-and-sets";
       case "txn" -> "at transactions";
-      default -> "at " + of;
+      default -> "at " + metric;
     };
   }
 
@@ -194,7 +205,7 @@ record Conclusion(
    * Returns a clause that compares the recovery of {@code system} with the baseline's, or an empty
    * string if no kind of fault affected both.
    */
-  private String recovery(SystemStatistics system) {
+  private String describeRecovery(SystemStatistics system) {
     SystemStatistics first = systems.getFirst();
     List<RecoveryRow> rows =
         system.recovery().stream()
@@ -203,20 +214,21 @@ record Conclusion(
     if (rows.isEmpty()) {
       return "";
     }
-    List<Function<RecoveryRow, TimeSpread>> questions =
+    List<Function<RecoveryRow, TimeSpread>> measures =
         List.of(RecoveryRow::afterEnd, RecoveryRow::outage);
-    ShorterTimes test = new ShorterTimes(rows.size() * questions.size(), betweenInvocationsNanos());
+    RecoveryTimeSignificance test =
+        new RecoveryTimeSignificance(rows.size() * measures.size(), invocationIntervalNanos());
     Set<String> slower = new LinkedHashSet<>();
     Set<String> faster = new LinkedHashSet<>();
     boolean hasEnoughSamples = false;
     for (RecoveryRow row : rows) {
-      for (Function<RecoveryRow, TimeSpread> question : questions) {
-        TimeSpread own = question.apply(row);
-        TimeSpread other = question.apply(first.recoveryFrom(row.fault()).orElseThrow());
-        hasEnoughSamples |= test.canDistinguish(own, other);
-        if (test.isShorter(own, other)) {
+      for (Function<RecoveryRow, TimeSpread> measure : measures) {
+        TimeSpread systemTimes = measure.apply(row);
+        TimeSpread baselineTimes = measure.apply(first.recoveryFrom(row.fault()).orElseThrow());
+        hasEnoughSamples |= test.canDistinguish(systemTimes, baselineTimes);
+        if (test.isShorter(systemTimes, baselineTimes)) {
           faster.add(row.fault());
-        } else if (test.isShorter(other, own)) {
+        } else if (test.isShorter(baselineTimes, systemTimes)) {
           slower.add(row.fault());
         }
       }
@@ -227,18 +239,20 @@ record Conclusion(
           : "; too few faults to compare recovery";
     }
     return "; "
-        + (faster.isEmpty() ? system.system() : named(system.system()))
+        + (faster.isEmpty() ? system.system() : nameWithCaveat(system.system()))
         + " recovers "
-        + (slower.isEmpty() ? "" : "more slowly from " + ScreenText.listed(List.copyOf(slower)))
+        + (slower.isEmpty()
+            ? ""
+            : "more slowly from " + ScreenText.joinWithAnd(List.copyOf(slower)))
         + (slower.isEmpty() || faster.isEmpty() ? "" : " and ")
-        + (faster.isEmpty() ? "" : "faster from " + ScreenText.listed(List.copyOf(faster)));
+        + (faster.isEmpty() ? "" : "faster from " + ScreenText.joinWithAnd(List.copyOf(faster)));
   }
 
   /**
    * Returns the mean time between invocations. Smaller differences in recovery time cannot be
    * measured.
    */
-  private long betweenInvocationsNanos() {
+  private long invocationIntervalNanos() {
     return systems.stream()
         .flatMap(system -> system.condition(MAIN_PHASE).stream())
         .filter(row -> row.total() > 0)
@@ -251,37 +265,42 @@ record Conclusion(
    * Returns a sentence about the differences that these rounds were too noisy to detect, if any are
    * large enough to matter.
    */
-  private List<String> hidden() {
+  private List<String> describeDetectionLimits() {
     boolean several = systems.size() > 2;
-    List<Slowdown> alike =
+    List<Slowdown> indistinguishable =
         slowdowns.stream()
-            .filter(one -> one.rounds() > 1 && !one.wasSlower() && !one.wasFaster())
-            .filter(one -> one.resolution() > Slowdown.WORTH_TELLING)
+            .filter(
+                slowdown -> slowdown.rounds() > 1 && !slowdown.wasSlower() && !slowdown.wasFaster())
+            .filter(slowdown -> slowdown.resolution() > Slowdown.MIN_REPORTED_FACTOR)
             .toList();
-    if (alike.isEmpty()) {
+    if (indistinguishable.isEmpty()) {
       return List.of();
     }
     List<String> sizes = new ArrayList<>();
-    for (Slowdown one : alike) {
+    for (Slowdown slowdown : indistinguishable) {
       String size =
-          one.showsNothing() ? "any size " : NumberText.rounded(one.resolution()) + " times ";
-      sizes.add(size + at(one.of()) + (several ? " of " + one.system() : ""));
+          slowdown.uninformative()
+              ? "any size "
+              : NumberText.rounded(slowdown.resolution()) + " times ";
+      sizes.add(size + metricPhrase(slowdown.of()) + (several ? " of " + slowdown.system() : ""));
     }
     return List.of(
         "With this much variation, %s rounds cannot detect a difference of up to %s. Use more --runs for a narrower confidence interval."
             .formatted(
-                alike.stream().mapToInt(Slowdown::rounds).max().orElse(0),
-                ScreenText.listed(sizes)));
+                indistinguishable.stream().mapToInt(Slowdown::rounds).max().orElse(0),
+                ScreenText.joinWithAnd(sizes)));
   }
 
   private List<String> limits(List<SlowdownLimits.Row> limits) {
     List<String> sentences = new ArrayList<>();
-    List<SlowdownLimits.Row> missed = with(LimitOutcome.MISSED, limits);
+    List<SlowdownLimits.Row> missed = withOutcome(LimitOutcome.MISSED, limits);
     if (!missed.isEmpty()) {
       sentences.add("Slower than the limit allows: " + describeLimits(missed) + ".");
     }
     List<SlowdownLimits.Row> undecided =
-        with(LimitOutcome.UNDECIDED, limits).stream().filter(row -> !row.notEstablished()).toList();
+        withOutcome(LimitOutcome.UNDECIDED, limits).stream()
+            .filter(row -> !row.notEstablished())
+            .toList();
     if (!undecided.isEmpty()) {
       sentences.add(
           "Cannot tell whether the limit was met: "
@@ -289,36 +308,40 @@ record Conclusion(
               + ". "
               + remedy(undecided));
     }
-    if (sentences.isEmpty() && !limits.isEmpty() && notEstablished(limits).isEmpty()) {
+    if (sentences.isEmpty() && !limits.isEmpty() && unconfirmedLimitsWarning(limits).isEmpty()) {
       sentences.add("The average slowdown is within every limit.");
     }
     return sentences;
   }
 
   /** Returns a warning about the limits that the rounds are too noisy to confirm, if any. */
-  private Optional<String> notEstablished(List<SlowdownLimits.Row> limits) {
-    List<SlowdownLimits.Row> open =
+  private Optional<String> unconfirmedLimitsWarning(List<SlowdownLimits.Row> limits) {
+    List<SlowdownLimits.Row> unconfirmed =
         limits.stream().filter(SlowdownLimits.Row::notEstablished).toList();
-    if (open.isEmpty()) {
+    if (unconfirmed.isEmpty()) {
       return Optional.empty();
     }
     List<String> bounds = new ArrayList<>();
-    for (SlowdownLimits.Row limit : open) {
-      Slowdown one = slowdowns.stream().filter(limit::limits).findFirst().orElseThrow();
+    for (SlowdownLimits.Row limit : unconfirmed) {
+      Slowdown slowdown = slowdowns.stream().filter(limit::appliesTo).findFirst().orElseThrow();
       String size =
-          one.showsNothing()
+          slowdown.uninformative()
               ? "by any factor"
-              : "up to " + NumberText.rounded(Objects.requireNonNull(one.most())) + " times";
+              : "up to " + NumberText.rounded(Objects.requireNonNull(slowdown.most())) + " times";
       bounds.add(
           "%s %s, %s (limit: %s)"
-              .formatted(limit.system(), at(limit.of()), size, NumberText.rounded(limit.most())));
+              .formatted(
+                  limit.system(),
+                  metricPhrase(limit.of()),
+                  size,
+                  NumberText.rounded(limit.most())));
     }
     return Optional.of(
         "Limit not established: the average is within it, but these rounds could hide a larger slowdown: %s. %s%s"
             .formatted(
                 String.join("; ", bounds),
-                remedy(open),
-                open.getFirst().outcome() == LimitOutcome.KEPT
+                remedy(unconfirmed),
+                unconfirmed.getFirst().outcome() == LimitOutcome.KEPT
                     ? " Use --strict to treat this as UNKNOWN."
                     : ""));
   }
@@ -336,7 +359,7 @@ record Conclusion(
             : "About " + rounds + " rounds are needed (--runs " + rounds + ").";
   }
 
-  private static List<SlowdownLimits.Row> with(
+  private static List<SlowdownLimits.Row> withOutcome(
       LimitOutcome outcome, List<SlowdownLimits.Row> limits) {
     return limits.stream().filter(limit -> limit.outcome() == outcome).toList();
   }
@@ -345,11 +368,11 @@ record Conclusion(
     return limits.stream()
         .map(limit -> {
           Double factor = limit.factor();
-          String what = limit.system() + " " + at(limit.of());
+          String subject = limit.system() + " " + metricPhrase(limit.of());
           return factor == null
-              ? what + ", not measured"
+              ? subject + ", not measured"
               : "%s, %s times slower (limit: %s)"
-                  .formatted(what, NumberText.rounded(factor), NumberText.rounded(limit.most()));
+                  .formatted(subject, NumberText.rounded(factor), NumberText.rounded(limit.most()));
         })
         .collect(joining("; "));
   }
@@ -370,17 +393,17 @@ record Conclusion(
    *
    * @param resolutionNanos the measurement resolution; differences up to this are ignored
    */
-  record ShorterTimes(int questions, long resolutionNanos) {
+  record RecoveryTimeSignificance(int comparisons, long resolutionNanos) {
 
     private static final double SIGNIFICANCE = 0.05;
 
     /** Reports whether there are enough samples for any difference to be significant. */
     boolean canDistinguish(TimeSpread a, TimeSpread b) {
       double arrangements = 1;
-      for (int i = 1; i <= a.occasions(); i++) {
-        arrangements *= (double) (b.occasions() + i) / i;
+      for (int i = 1; i <= a.sampleCount(); i++) {
+        arrangements *= (double) (b.sampleCount() + i) / i;
       }
-      return 2 / arrangements <= SIGNIFICANCE / questions;
+      return 2 / arrangements <= SIGNIFICANCE / comparisons;
     }
 
     /** Reports whether the times of {@code a} are significantly shorter than those of {@code b}. */

@@ -22,20 +22,21 @@ public final class MetricsCollector {
   private static final String LEADER_CHANGES = "etcd_server_leader_changes_seen_total";
   private static final String FSYNCS = "etcd_disk_wal_fsync_duration_seconds_count";
   private static final String FSYNC_BUCKET = "etcd_disk_wal_fsync_duration_seconds_bucket";
-  private static final String WRITTEN = "etcd_disk_wal_write_bytes_total";
-  private static final String PROCESSOR = "process_cpu_seconds_total";
+  private static final String WAL_WRITE_BYTES = "etcd_disk_wal_write_bytes_total";
+  private static final String CPU_SECONDS = "process_cpu_seconds_total";
   private static final String MEMORY = "process_resident_memory_bytes";
 
   /** Matches a sample of one of the collected series: {@code name{le="0.001"} 5}. */
   private static final Pattern SAMPLE =
       Pattern.compile(
           "^((?:"
-              + String.join("|", LEADER_CHANGES, FSYNCS, FSYNC_BUCKET, WRITTEN, PROCESSOR, MEMORY)
+              + String.join(
+                  "|", LEADER_CHANGES, FSYNCS, FSYNC_BUCKET, WAL_WRITE_BYTES, CPU_SECONDS, MEMORY)
               + ")(?:\\{le=\"(?:\\+Inf|[\\d.e-]+)\"})?)\\s+(\\d+(?:\\.\\d+)?(?:[eE][-+]?\\d+)?)(?=\\s|$)",
           Pattern.MULTILINE);
 
   /** The value of each series, by node and time of the response. */
-  private final Map<String, SortedMap<Long, Map<String, Double>>> answers = new TreeMap<>();
+  private final Map<String, SortedMap<Long, Map<String, Double>>> scrapes = new TreeMap<>();
 
   /**
    * Records a node's response.
@@ -43,77 +44,79 @@ public final class MetricsCollector {
    * @param timeNanos when it arrived, in nanoseconds since the run began
    * @param text the response body; lines that cannot be parsed are ignored
    */
-  public void answered(long timeNanos, String node, String text) {
+  public void recordScrape(long timeNanos, String node, String text) {
     Map<String, Double> values = new LinkedHashMap<>();
     Matcher sample = SAMPLE.matcher(text);
     while (sample.find()) {
       values.put(sample.group(1), Double.valueOf(sample.group(2)));
     }
-    synchronized (answers) {
-      answers.computeIfAbsent(node, unused -> new TreeMap<>()).put(timeNanos, values);
+    synchronized (scrapes) {
+      scrapes.computeIfAbsent(node, unused -> new TreeMap<>()).put(timeNanos, values);
     }
   }
 
   /** Returns the cluster's metrics, computed from the nodes' metrics responses so far. */
   public ServerMetrics summarize() {
-    synchronized (answers) {
+    synchronized (scrapes) {
       // Take the number of leader changes from the node that saw the most.
       return ServerMetrics.of(
-          answers.values().stream().map(MetricsCollector::ofNode).toList(), Math::max);
+          scrapes.values().stream().map(MetricsCollector::ofNode).toList(), Math::max);
     }
   }
 
-  private static ServerMetrics ofNode(SortedMap<Long, Map<String, Double>> answers) {
+  private static ServerMetrics ofNode(SortedMap<Long, Map<String, Double>> scrapes) {
     Map<String, Double> last = new HashMap<>();
-    Map<String, Double> growth = new HashMap<>();
+    Map<String, Double> increases = new HashMap<>();
     double memory = 0;
-    for (Map<String, Double> answer : answers.values()) {
-      memory = Math.max(memory, answer.getOrDefault(MEMORY, 0.0));
-      answer.forEach((series, value) -> {
+    for (Map<String, Double> scrape : scrapes.values()) {
+      memory = Math.max(memory, scrape.getOrDefault(MEMORY, 0.0));
+      scrape.forEach((series, value) -> {
         Double before = last.put(series, value);
-        double more = before == null ? 0 : value >= before ? value - before : value;
-        growth.merge(series, more, Double::sum);
+        double delta = before == null ? 0 : value >= before ? value - before : value;
+        increases.merge(series, delta, Double::sum);
       });
     }
     return new ServerMetrics(
-        answers.size(),
-        scaled(growth.get(LEADER_CHANGES), 1),
-        fsyncP99(growth),
-        scaled(growth.get(FSYNCS), 1),
-        scaled(growth.get(WRITTEN), 1),
-        scaled(growth.get(PROCESSOR), 1e9),
+        scrapes.size(),
+        scaled(increases.get(LEADER_CHANGES), 1),
+        fsyncP99(increases),
+        scaled(increases.get(FSYNCS), 1),
+        scaled(increases.get(WAL_WRITE_BYTES), 1),
+        scaled(increases.get(CPU_SECONDS), 1e9),
         memory > 0 ? Math.round(memory) : null);
   }
 
   /**
    * Scales and rounds a counter's increase. Returns null if the node does not export the counter.
    */
-  private static @Nullable Long scaled(@Nullable Double grown, double unit) {
-    return grown == null ? null : Math.round(grown * unit);
+  private static @Nullable Long scaled(@Nullable Double increase, double unit) {
+    return increase == null ? null : Math.round(increase * unit);
   }
 
   /** Returns the 99th percentile of the fsync latency, or null if there were no fsyncs. */
-  private static @Nullable Quantile fsyncP99(Map<String, Double> growth) {
-    SortedMap<Double, Double> upTo = new TreeMap<>();
-    growth.forEach((series, count) -> {
+  private static @Nullable Quantile fsyncP99(Map<String, Double> increases) {
+    SortedMap<Double, Double> cumulativeCounts = new TreeMap<>();
+    increases.forEach((series, count) -> {
       if (series.startsWith(FSYNC_BUCKET + "{")) {
-        String end = series.split("\"", 3)[1].replace("+Inf", "Infinity");
-        upTo.put(Double.valueOf(end), count);
+        String upperBound = series.split("\"", 3)[1].replace("+Inf", "Infinity");
+        cumulativeCounts.put(Double.valueOf(upperBound), count);
       }
     });
-    double rank = 0.99 * upTo.getOrDefault(Double.POSITIVE_INFINITY, 0.0);
+    double rank = 0.99 * cumulativeCounts.getOrDefault(Double.POSITIVE_INFINITY, 0.0);
     double low = 0;
-    double below = 0;
-    for (Map.Entry<Double, Double> bucket : upTo.entrySet()) {
+    double countBelow = 0;
+    for (Map.Entry<Double, Double> bucket : cumulativeCounts.entrySet()) {
       double high = bucket.getKey();
       if (rank > 0 && bucket.getValue() >= rank) {
         return Double.isInfinite(high)
             ? new Quantile(low, low, null)
             : new Quantile(
-                low + (high - low) * (rank - below) / (bucket.getValue() - below), low, high);
+                low + (high - low) * (rank - countBelow) / (bucket.getValue() - countBelow),
+                low,
+                high);
       }
       low = high;
-      below = bucket.getValue();
+      countBelow = bucket.getValue();
     }
     return null;
   }

@@ -33,19 +33,21 @@ import java.util.stream.IntStream;
 /** Computes {@link RunStatistics} from a history. */
 final class RunStatisticsReader {
 
-  private static final List<String> FAMILIAR = List.of("read", "write", "cas", "txn");
+  private static final List<String> STANDARD_FUNCTIONS = List.of("read", "write", "cas", "txn");
 
   /** The order in which functions are shown. */
-  private static final Comparator<String> FAMILIAR_FIRST =
-      Comparator.comparingInt(
-              (String f) -> FAMILIAR.contains(f) ? FAMILIAR.indexOf(f) : FAMILIAR.size())
+  private static final Comparator<String> FUNCTION_ORDER =
+      Comparator.comparingInt((String f) ->
+              STANDARD_FUNCTIONS.contains(f)
+                  ? STANDARD_FUNCTIONS.indexOf(f)
+                  : STANDARD_FUNCTIONS.size())
           .thenComparing(Comparator.naturalOrder());
 
   /**
    * How long after a fault an outage is still attributed to it: two elections at etcd's default
    * timeout, since the first may be a split vote.
    */
-  private static final long AFTERMATH_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long OUTAGE_ATTRIBUTION_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final History history;
   private final Duration expectedInterval;
@@ -57,12 +59,12 @@ final class RunStatisticsReader {
   private final Phase heal;
 
   /** The intervals in which any fault was applied, whether or not it was effective. */
-  private final IntervalSet applied = new IntervalSet();
+  private final IntervalSet appliedIntervals = new IntervalSet();
 
   /** The intervals of effective faults by kind, in order of first occurrence. */
-  private final SequencedMap<String, IntervalSet> effective = new LinkedHashMap<>();
+  private final SequencedMap<String, IntervalSet> effectiveIntervals = new LinkedHashMap<>();
 
-  private final NavigableSet<Long> starts = new TreeSet<>();
+  private final NavigableSet<Long> faultStarts = new TreeSet<>();
 
   RunStatisticsReader(History history, Duration expectedInterval) {
     this.history = history;
@@ -75,10 +77,12 @@ final class RunStatisticsReader {
       if (window.effect() != Effect.SKIPPED) {
         long start = window.startNanos();
         long end = window.isStopped() ? window.stopNanos() : Math.max(heal.timeNanos(), start);
-        starts.add(start);
-        applied.add(start, end);
+        faultStarts.add(start);
+        appliedIntervals.add(start, end);
         if (window.effect() == Effect.EFFECTIVE) {
-          effective.computeIfAbsent(window.fault(), unused -> new IntervalSet()).add(start, end);
+          effectiveIntervals
+              .computeIfAbsent(window.fault(), unused -> new IntervalSet())
+              .add(start, end);
         }
       }
     }
@@ -102,8 +106,8 @@ final class RunStatisticsReader {
         new LinkedHashMap<>();
     invocations.stream()
         .filter(i -> isInMainPhase(i) || isInMainPhase(history.counterpart(i)))
-        .collect(groupingBy(history::f, () -> new TreeMap<>(FAMILIAR_FIRST), toList()))
-        .forEach((f, own) -> functions.put(f, conditions(own)));
+        .collect(groupingBy(history::f, () -> new TreeMap<>(FUNCTION_ORDER), toList()))
+        .forEach((f, functionInvocations) -> functions.put(f, conditions(functionInvocations)));
     int leaders =
         (int) faults.phases().stream().filter(phase -> phase.name().equals("leader")).count();
     return new RunStatistics(
@@ -111,7 +115,7 @@ final class RunStatisticsReader {
         conditions(invocations),
         functions,
         Availability.of(history, faults).stream()
-            .filter(seen -> seen.window().effect() == Effect.EFFECTIVE)
+            .filter(availability -> availability.window().effect() == Effect.EFFECTIVE)
             .map(this::recovery)
             .toList(),
         leaders == 0 ? null : leaders - 1,
@@ -120,9 +124,12 @@ final class RunStatisticsReader {
 
   private SequencedMap<String, ConditionStatistics> conditions(List<Integer> invocations) {
     SequencedMap<String, ConditionStatistics> conditions = new LinkedHashMap<>();
-    conditions.put(SystemStatistics.MAIN_PHASE, count(invocations, new IntervalSet(), false));
-    conditions.put(SystemStatistics.OUTSIDE_FAULTS, count(invocations, applied, false));
-    effective.forEach((kind, spans) -> conditions.put(kind, count(invocations, spans, true)));
+    conditions.put(
+        SystemStatistics.MAIN_PHASE, statisticsOf(invocations, new IntervalSet(), false));
+    conditions.put(
+        SystemStatistics.OUTSIDE_FAULTS, statisticsOf(invocations, appliedIntervals, false));
+    effectiveIntervals.forEach(
+        (kind, spans) -> conditions.put(kind, statisticsOf(invocations, spans, true)));
     return conditions;
   }
 
@@ -130,7 +137,8 @@ final class RunStatisticsReader {
    * Computes the statistics of the operations that overlap {@code spans} or, if {@code within} is
    * false, of those that do not.
    */
-  private ConditionStatistics count(List<Integer> invocations, IntervalSet spans, boolean within) {
+  private ConditionStatistics statisticsOf(
+      List<Integer> invocations, IntervalSet spans, boolean within) {
     Latencies latencies = new Latencies();
     long okCompleted = 0;
     long answered = 0;
@@ -146,7 +154,7 @@ final class RunStatisticsReader {
       }
       if (isInMainPhase(invocation) && spans.overlaps(from, to) == within) {
         total++;
-        answered += ok || isRefused(completion) ? 1 : 0;
+        answered += ok || isCompareFailure(completion) ? 1 : 0;
         if (ok) {
           latencies.record(to - from, expectedInterval);
         }
@@ -161,7 +169,7 @@ final class RunStatisticsReader {
     return event >= main.event() && event < heal.event();
   }
 
-  private boolean isRefused(int completion) {
+  private boolean isCompareFailure(int completion) {
     OperationError error = completion < 0 ? null : history.error(completion);
     return error != null
         && error.code().equals(OperationError.COMPARE_FAILED)
@@ -171,7 +179,7 @@ final class RunStatisticsReader {
   private Optional<ErrorCount> error(int invocation) {
     int completion = history.counterpart(invocation);
     EventType outcome = completion < 0 ? EventType.INFO : history.type(completion);
-    if (outcome == EventType.OK || isRefused(completion)) {
+    if (outcome == EventType.OK || isCompareFailure(completion)) {
       return Optional.empty();
     }
     OperationError error = completion < 0 ? null : history.error(completion);
@@ -180,19 +188,19 @@ final class RunStatisticsReader {
   }
 
   /** Computes the recovery and outage times of one fault. */
-  private FaultRecovery recovery(Availability seen) {
-    FaultWindow window = seen.window();
+  private FaultRecovery recovery(Availability availability) {
+    FaultWindow window = availability.window();
     return new FaultRecovery(
         window.fault(),
         Availability.nanosToFirstOk(history, window.startEvent(), window.startNanos()),
-        seen.nanosToFirstOk(),
-        outageNanos(window, seen.nanosToFirstOk()));
+        availability.nanosToFirstOk(),
+        outageNanos(window, availability.nanosToFirstOk()));
   }
 
   private long outageNanos(FaultWindow window, OptionalLong afterEnd) {
     long watchedUntil =
         afterEnd.isPresent()
-            ? Math.max(window.stopNanos() + afterEnd.getAsLong(), aftermathEnd(window))
+            ? Math.max(window.stopNanos() + afterEnd.getAsLong(), attributionEndNanos(window))
             : Long.MAX_VALUE;
     // The regular load ends at the final phase, whose operations start only after recovery.
     int loadEnd = phase(Phase.FINAL, 0, history.size()).event();
@@ -218,9 +226,9 @@ final class RunStatisticsReader {
    * Returns the time until which a new outage is attributed to the removed {@code fault}: two
    * elections after its end, or the start of the next fault if that is earlier.
    */
-  private long aftermathEnd(FaultWindow fault) {
-    Long next = starts.higher(fault.stopNanos());
-    long end = fault.stopNanos() + AFTERMATH_NANOS;
+  private long attributionEndNanos(FaultWindow fault) {
+    Long next = faultStarts.higher(fault.stopNanos());
+    long end = fault.stopNanos() + OUTAGE_ATTRIBUTION_NANOS;
     return next == null ? end : Math.min(next, end);
   }
 

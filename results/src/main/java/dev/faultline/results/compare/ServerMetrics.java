@@ -41,7 +41,7 @@ public record ServerMetrics(
    * Obsolete members. They are still written as null, as if the system did not export them, for
    * programs that read them.
    */
-  private static final List<String> FORMER =
+  private static final List<String> OBSOLETE_MEMBERS =
       List.of(
           "malformedLines",
           "watchedNanos",
@@ -77,7 +77,7 @@ public record ServerMetrics(
 
   public ServerMetrics {
     Map<String, @Nullable Object> all = new LinkedHashMap<>();
-    FORMER.forEach(name -> all.put(name, null));
+    OBSOLETE_MEMBERS.forEach(name -> all.put(name, null));
     all.putAll(former);
     former = Collections.unmodifiableMap(all);
   }
@@ -121,10 +121,10 @@ public record ServerMetrics(
 
   private static @Nullable Long reduce(
       List<ServerMetrics> parts,
-      Function<ServerMetrics, @Nullable Long> figure,
+      Function<ServerMetrics, @Nullable Long> metric,
       LongBinaryOperator operator) {
     return parts.stream()
-        .map(figure)
+        .map(metric)
         .filter(Objects::nonNull)
         .reduce(operator::applyAsLong)
         .orElse(null);

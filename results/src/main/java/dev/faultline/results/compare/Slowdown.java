@@ -1,6 +1,6 @@
 package dev.faultline.results.compare;
 
-import dev.faultline.results.compare.ComparedRun.Judged;
+import dev.faultline.results.compare.ComparedRun.Checked;
 import dev.faultline.results.compare.RunStatistics.ConditionStatistics;
 import dev.faultline.results.text.NumberText;
 import java.util.ArrayList;
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * are few rounds or they vary a lot.
  *
  * <p>Three rounds give a poor estimate of the variance, and could rarely prove even a tenfold
- * slowdown. The sample variance is therefore also pooled with a prior, {@link #KNOWN_VARIANCE},
- * which is weighted like {@link #KNOWN_ROUNDS} additional rounds (Smyth, <i>Linear models and
+ * slowdown. The sample variance is therefore also pooled with a prior, {@link #PRIOR_VARIANCE},
+ * which is weighted like {@link #PRIOR_ROUNDS} additional rounds (Smyth, <i>Linear models and
  * empirical Bayes methods</i>, 2004, section 4). The narrower of the two intervals is used.
  *
  * <p>Two more measures guard against false positives. First, several comparisons are made on the
@@ -58,57 +58,58 @@ public record Slowdown(
   public static final String THROUGHPUT = "throughput";
 
   /** The smallest factor that is reported as a difference, however significant. */
-  static final double WORTH_TELLING = 1.1;
+  static final double MIN_REPORTED_FACTOR = 1.1;
 
   /**
    * The prior variance of the ratios' logarithms on a busy machine, which corresponds to a factor
    * of 1.6 in either direction. A server compared with itself on a loaded machine varied less.
    */
-  private static final double KNOWN_VARIANCE = 0.25;
+  private static final double PRIOR_VARIANCE = 0.25;
 
-  private static final int KNOWN_ROUNDS = 4;
+  private static final int PRIOR_ROUNDS = 4;
 
   /** If the smallest detectable factor exceeds this, the rounds are considered uninformative. */
-  private static final double HOPELESS = 10;
+  private static final double MAX_USEFUL_RESOLUTION = 10;
 
   private static final double SIGNIFICANCE = 0.05;
 
   /** The minimum number of successes for a round's measurement to be used. */
-  private static final int FEWEST_SUCCESSES = 20;
+  private static final int MIN_SUCCESSES = 20;
 
   /**
    * One comparison to be tested, with its samples.
    *
    * @param ratios how many times slower the system was in each round; all are positive
    */
-  record Question(String system, String baseline, String of, List<Double> ratios) {
+  record RatioSample(String system, String baseline, String metric, List<Double> ratios) {
 
     /**
      * Returns the factor, with a confidence interval at the level {@code 1 - significance}.
      *
-     * @param leastVariance a lower bound for the {@link #variance}
+     * @param minVariance a lower bound for the {@link #variance}
      */
-    Slowdown answer(double significance, double leastVariance) {
+    Slowdown estimate(double significance, double minVariance) {
       int rounds = ratios.size();
       if (rounds == 0) {
-        return new Slowdown(system, baseline, of, 0, null, null, null);
+        return new Slowdown(system, baseline, metric, 0, null, null, null);
       }
       double mean = meanOfLogs(ratios);
       if (rounds == 1) {
-        return new Slowdown(system, baseline, of, 1, Math.exp(mean), null, null);
+        return new Slowdown(system, baseline, metric, 1, Math.exp(mean), null, null);
       }
-      double own = Math.max(variance(ratios), leastVariance);
+      double sampleVariance = Math.max(variance(ratios), minVariance);
       int degrees = rounds - 1;
-      double known =
-          (degrees * own + KNOWN_ROUNDS * Math.max(KNOWN_VARIANCE, leastVariance))
-              / (degrees + KNOWN_ROUNDS);
-      double reach =
+      double pooledVariance =
+          (degrees * sampleVariance + PRIOR_ROUNDS * Math.max(PRIOR_VARIANCE, minVariance))
+              / (degrees + PRIOR_ROUNDS);
+      double halfWidth =
           Math.min(
-              studentT(degrees, 1 - significance) * Math.sqrt(own / rounds),
-              studentT(degrees + KNOWN_ROUNDS, 1 - significance) * Math.sqrt(known / rounds));
-      double least = Math.exp(mean - reach);
+              studentT(degrees, 1 - significance) * Math.sqrt(sampleVariance / rounds),
+              studentT(degrees + PRIOR_ROUNDS, 1 - significance)
+                  * Math.sqrt(pooledVariance / rounds));
+      double lowerBound = Math.exp(mean - halfWidth);
       return new Slowdown(
-          system, baseline, of, rounds, Math.exp(mean), least, Math.exp(mean + reach));
+          system, baseline, metric, rounds, Math.exp(mean), lowerBound, Math.exp(mean + halfWidth));
     }
   }
 
@@ -118,63 +119,63 @@ public record Slowdown(
    *
    * @param runs the runs that are valid for comparing speed
    */
-  static List<Slowdown> compare(Collection<String> systems, List<Judged> runs) {
+  static List<Slowdown> compare(Collection<String> systems, List<Checked> runs) {
     String baseline = systems.iterator().next();
     Set<String> functions = new LinkedHashSet<>();
     runs.forEach(run -> functions.addAll(run.statistics().functions().keySet()));
-    List<Question> questions = new ArrayList<>();
+    List<RatioSample> samples = new ArrayList<>();
     for (String system : systems) {
       if (!system.equals(baseline)) {
         for (String f : functions) {
           List<Double> ratios = ratios(runs, system, baseline, run -> medianNanos(run, f));
-          questions.add(new Question(system, baseline, f, ratios));
+          samples.add(new RatioSample(system, baseline, f, ratios));
         }
-        List<Double> ratios = ratios(runs, system, baseline, Slowdown::nanosForEachSuccess);
-        questions.add(new Question(system, baseline, THROUGHPUT, ratios));
+        List<Double> ratios = ratios(runs, system, baseline, Slowdown::nanosPerSuccess);
+        samples.add(new RatioSample(system, baseline, THROUGHPUT, ratios));
       }
     }
-    return answer(questions);
+    return estimate(samples);
   }
 
   /**
-   * Returns the ratio of each system to the first, for each of the {@linkplain RunFigure figures}
+   * Returns the ratio of each system to the first, for each of the {@linkplain RunMetric figures}
    * of simulated runs.
    */
-  static List<Slowdown> compareFigures(Collection<String> systems, List<Judged> runs) {
+  static List<Slowdown> compareMetrics(Collection<String> systems, List<Checked> runs) {
     String baseline = systems.iterator().next();
-    List<Question> questions = new ArrayList<>();
+    List<RatioSample> samples = new ArrayList<>();
     for (String system : systems) {
-      for (RunFigure figure : RunFigure.values()) {
+      for (RunMetric metric : RunMetric.values()) {
         List<Double> ratios =
-            ratios(runs, system, baseline, run -> run.figures().getOrDefault(figure, Double.NaN));
+            ratios(runs, system, baseline, run -> run.figures().getOrDefault(metric, Double.NaN));
         if (!system.equals(baseline) && !ratios.isEmpty()) {
-          questions.add(new Question(system, baseline, figure.toString(), ratios));
+          samples.add(new RatioSample(system, baseline, metric.toString(), ratios));
         }
       }
     }
-    return answer(questions);
+    return estimate(samples);
   }
 
-  static List<Slowdown> answer(List<Question> questions) {
+  static List<Slowdown> estimate(List<RatioSample> samples) {
     double variance =
-        questions.stream()
-            .map(Question::ratios)
+        samples.stream()
+            .map(RatioSample::ratios)
             .filter(ratios -> ratios.size() > 1)
             .mapToDouble(Slowdown::variance)
             .average()
             .orElse(0);
-    Map<Question, Slowdown> answers = new HashMap<>();
-    List<Question> open = questions;
-    for (int before = 0; open.size() != before; ) {
-      before = open.size();
-      double share = SIGNIFICANCE / before;
-      open.forEach(question -> answers.put(question, question.answer(share, variance)));
-      open =
-          open.stream()
-              .filter(question -> !Objects.requireNonNull(answers.get(question)).excludesChance())
+    Map<RatioSample, Slowdown> estimates = new HashMap<>();
+    List<RatioSample> remaining = samples;
+    for (int previousSize = 0; remaining.size() != previousSize; ) {
+      previousSize = remaining.size();
+      double alpha = SIGNIFICANCE / previousSize;
+      remaining.forEach(sample -> estimates.put(sample, sample.estimate(alpha, variance)));
+      remaining =
+          remaining.stream()
+              .filter(sample -> !Objects.requireNonNull(estimates.get(sample)).significant())
               .toList();
     }
-    return questions.stream().map(answers::get).toList();
+    return samples.stream().map(estimates::get).toList();
   }
 
   /**
@@ -182,7 +183,7 @@ public record Slowdown(
    * were measured.
    */
   private static List<Double> ratios(
-      List<Judged> runs, String system, String baseline, ToDoubleFunction<Judged> time) {
+      List<Checked> runs, String system, String baseline, ToDoubleFunction<Checked> time) {
     return runs.stream()
         .filter(run -> run.system().equals(system))
         .flatMap(run ->
@@ -197,18 +198,18 @@ public record Slowdown(
    * Returns the median latency of {@code f}, or NaN if the run has too few successes or the median
    * is 0.
    */
-  private static double medianNanos(Judged run, String f) {
+  private static double medianNanos(Checked run, String f) {
     var conditions = run.statistics().functions().getOrDefault(f, new LinkedHashMap<>());
     ConditionStatistics mainPhase = conditions.get(SystemStatistics.MAIN_PHASE);
-    Latencies.Quantiles seen = mainPhase == null ? null : mainPhase.latencies().raw();
-    return seen == null || seen.count() < FEWEST_SUCCESSES || seen.p50Nanos() == 0
+    Latencies.Quantiles quantiles = mainPhase == null ? null : mainPhase.latencies().raw();
+    return quantiles == null || quantiles.count() < MIN_SUCCESSES || quantiles.p50Nanos() == 0
         ? Double.NaN
-        : seen.p50Nanos();
+        : quantiles.p50Nanos();
   }
 
-  private static double nanosForEachSuccess(Judged run) {
+  private static double nanosPerSuccess(Checked run) {
     ConditionStatistics mainPhase = run.statistics().conditions().get(SystemStatistics.MAIN_PHASE);
-    return mainPhase == null || mainPhase.okCompleted() < FEWEST_SUCCESSES
+    return mainPhase == null || mainPhase.okCompleted() < MIN_SUCCESSES
         ? Double.NaN
         : (double) mainPhase.nanos() / mainPhase.okCompleted();
   }
@@ -225,18 +226,18 @@ public record Slowdown(
   }
 
   /** Reports whether the difference is statistically significant, however small it is. */
-  boolean excludesChance() {
+  boolean significant() {
     return least != null && most != null && (least > 1 || most < 1);
   }
 
   /** Reports whether the system was significantly slower, by a factor of at least 1.1. */
   public boolean wasSlower() {
-    return factor != null && least != null && least > 1 && factor >= WORTH_TELLING;
+    return factor != null && least != null && least > 1 && factor >= MIN_REPORTED_FACTOR;
   }
 
   /** Reports whether the system was significantly faster, by a factor of at least 1.1. */
   public boolean wasFaster() {
-    return factor != null && most != null && most < 1 && 1 / factor >= WORTH_TELLING;
+    return factor != null && most != null && most < 1 && 1 / factor >= MIN_REPORTED_FACTOR;
   }
 
   /**
@@ -247,20 +248,20 @@ public record Slowdown(
     if (factor == null || most == null || factor == bound) {
       return rounds + 1;
     }
-    double reach = Math.log(most / factor) / Math.abs(Math.log(factor / bound));
-    return (int) Math.min(1_000, Math.max(rounds + 1, Math.ceil(rounds * reach * reach)));
+    double widthRatio = Math.log(most / factor) / Math.abs(Math.log(factor / bound));
+    return (int) Math.min(1_000, Math.max(rounds + 1, Math.ceil(rounds * widthRatio * widthRatio)));
   }
 
   /** Returns the smallest difference that these rounds could have detected, as a factor above 1. */
   double resolution() {
     return least == null || most == null
         ? Double.POSITIVE_INFINITY
-        : Math.max(WORTH_TELLING, Math.sqrt(most / least));
+        : Math.max(MIN_REPORTED_FACTOR, Math.sqrt(most / least));
   }
 
   /** Reports whether the rounds were too few or too noisy to be informative. */
-  boolean showsNothing() {
-    return resolution() > HOPELESS;
+  boolean uninformative() {
+    return resolution() > MAX_USEFUL_RESOLUTION;
   }
 
   /** Returns the factor and its confidence interval: {@code 4.0 (3.1–5.2)}. */
@@ -269,11 +270,11 @@ public record Slowdown(
     if (factor == null) {
       return "–";
     }
-    String left =
+    String interval =
         least == null || most == null
             ? "one round"
-            : showsNothing() ? "too few rounds" : number(least) + "–" + number(most);
-    return number(factor) + " (" + left + ")";
+            : uninformative() ? "too few rounds" : number(least) + "–" + number(most);
+    return number(factor) + " (" + interval + ")";
   }
 
   private static String number(double factor) {

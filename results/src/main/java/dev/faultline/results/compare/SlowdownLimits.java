@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits on how many times slower than the first system the others may be.
  *
- * @param most the maximum slowdown factor, by function or {@link Slowdown#THROUGHPUT}; anything
- *     else is unlimited
+ * @param maxFactors the maximum slowdown factor, by function or {@link Slowdown#THROUGHPUT};
+ *     anything else is unlimited
  * @param strict whether a limit counts as kept only if the whole confidence interval is within it
  */
-public record SlowdownLimits(Map<String, Double> most, boolean strict) {
+public record SlowdownLimits(Map<String, Double> maxFactors, boolean strict) {
 
   /** No limits. */
   public static final SlowdownLimits NONE = new SlowdownLimits(Map.of());
@@ -59,18 +59,18 @@ public record SlowdownLimits(Map<String, Double> most, boolean strict) {
           boolean notEstablished) {
 
     /** Returns whether {@code slowdown} is the measurement that this limit applies to. */
-    boolean limits(Slowdown slowdown) {
+    boolean appliesTo(Slowdown slowdown) {
       return system.equals(slowdown.system()) && of.equals(slowdown.of());
     }
   }
 
   public SlowdownLimits {
-    most = Collections.unmodifiableMap(new LinkedHashMap<>(most));
+    maxFactors = Collections.unmodifiableMap(new LinkedHashMap<>(maxFactors));
   }
 
   /** Creates limits on the average slowdown. */
-  public SlowdownLimits(Map<String, Double> most) {
-    this(most, false);
+  public SlowdownLimits(Map<String, Double> maxFactors) {
+    this(maxFactors, false);
   }
 
   /**
@@ -83,33 +83,33 @@ public record SlowdownLimits(Map<String, Double> most, boolean strict) {
     Map<String, Double> named = new LinkedHashMap<>();
     Double general = null;
     for (String limit : text.split(",", -1)) {
-      int equals = limit.indexOf('=');
-      double factor = factor(limit.substring(equals + 1).strip());
-      if (equals < 0) {
+      int equalsIndex = limit.indexOf('=');
+      double factor = factor(limit.substring(equalsIndex + 1).strip());
+      if (equalsIndex < 0) {
         if (general != null) {
           throw new IllegalArgumentException("more than one general limit was given; keep one");
         }
         general = factor;
         continue;
       }
-      String of = limit.substring(0, equals).strip();
-      if (!functions.contains(of) && !of.equals(Slowdown.THROUGHPUT)) {
+      String metric = limit.substring(0, equalsIndex).strip();
+      if (!functions.contains(metric) && !metric.equals(Slowdown.THROUGHPUT)) {
         throw new IllegalArgumentException(
             "'%s' is not an operation of this workload; choose from: %s, %s"
-                .formatted(of, String.join(", ", functions), Slowdown.THROUGHPUT));
+                .formatted(metric, String.join(", ", functions), Slowdown.THROUGHPUT));
       }
-      if (named.put(of, factor) != null) {
-        throw new IllegalArgumentException("there are two limits for '" + of + "'; keep one");
+      if (named.put(metric, factor) != null) {
+        throw new IllegalArgumentException("there are two limits for '" + metric + "'; keep one");
       }
     }
-    Map<String, Double> most = new LinkedHashMap<>();
+    Map<String, Double> maxFactors = new LinkedHashMap<>();
     if (general != null) {
       double limit = general;
-      functions.forEach(f -> most.put(f, limit));
-      most.put(Slowdown.THROUGHPUT, limit);
+      functions.forEach(f -> maxFactors.put(f, limit));
+      maxFactors.put(Slowdown.THROUGHPUT, limit);
     }
-    most.putAll(named);
-    return new SlowdownLimits(most);
+    maxFactors.putAll(named);
+    return new SlowdownLimits(maxFactors);
   }
 
   private static double factor(String text) {
@@ -119,11 +119,11 @@ public record SlowdownLimits(Map<String, Double> most, boolean strict) {
     } catch (NumberFormatException unused) {
       factor = 0;
     }
-    if (!(factor >= Slowdown.WORTH_TELLING) || Double.isInfinite(factor)) {
+    if (!(factor >= Slowdown.MIN_REPORTED_FACTOR) || Double.isInfinite(factor)) {
       throw new IllegalArgumentException(
           ("'%s' is not a valid limit; give a slowdown factor of at least %s, such as 1.5"
                   + " or write=1.5")
-              .formatted(text, Slowdown.WORTH_TELLING));
+              .formatted(text, Slowdown.MIN_REPORTED_FACTOR));
     }
     return factor;
   }
@@ -131,19 +131,20 @@ public record SlowdownLimits(Map<String, Double> most, boolean strict) {
   /**
    * Checks every limit for each of {@code systems}.
    *
-   * @param busy whether the machine was too busy to confirm that a limit was met
+   * @param overloaded whether the machine was too busy to confirm that a limit was met
    */
-  List<Row> judge(List<String> systems, List<Slowdown> slowdowns, boolean busy) {
+  List<Row> check(List<String> systems, List<Slowdown> slowdowns, boolean overloaded) {
     List<Row> rows = new ArrayList<>();
     for (String system : systems) {
-      most.forEach((of, limit) ->
+      maxFactors.forEach((metric, limit) ->
           rows.add(
               slowdowns.stream()
-                  .filter(one -> one.system().equals(system) && one.of().equals(of))
-                  .map(one -> judge(one, limit, busy))
+                  .filter(
+                      measured -> measured.system().equals(system) && measured.of().equals(metric))
+                  .map(measured -> check(measured, limit, overloaded))
                   .findFirst()
                   .orElseGet(
-                      () -> new Row(system, of, limit, null, LimitOutcome.UNDECIDED, false))));
+                      () -> new Row(system, metric, limit, null, LimitOutcome.UNDECIDED, false))));
     }
     return rows;
   }
@@ -163,29 +164,32 @@ public record SlowdownLimits(Map<String, Double> most, boolean strict) {
    * Estimates how many rounds would decide the undecided limits. Returns empty if there are none,
    * or if more rounds cannot decide some limit.
    */
-  static OptionalInt roundsToSettle(Collection<Row> limits, List<Slowdown> slowdowns) {
+  static OptionalInt roundsForUndecided(Collection<Row> limits, List<Slowdown> slowdowns) {
     return roundsToDecide(
         limits.stream().filter(limit -> limit.outcome() == LimitOutcome.UNDECIDED).toList(),
         slowdowns);
   }
 
-  /** Estimates how many rounds would establish or refute all of {@code open}, if any would. */
-  static OptionalInt roundsToDecide(List<Row> open, List<Slowdown> slowdowns) {
-    if (open.stream()
+  /**
+   * Estimates how many rounds would establish or refute all of {@code unresolved}, if any would.
+   */
+  static OptionalInt roundsToDecide(List<Row> unresolved, List<Slowdown> slowdowns) {
+    if (unresolved.stream()
         .anyMatch(limit ->
             limit.factor() == null
                 || (limit.factor() <= limit.most() && !limit.notEstablished()))) {
       return OptionalInt.empty();
     }
-    return open.stream()
+    return unresolved.stream()
         .flatMapToInt(limit ->
             slowdowns.stream()
-                .filter(limit::limits)
-                .mapToInt(one -> one.roundsToExclude(limit.notEstablished() ? limit.most() : 1)))
+                .filter(limit::appliesTo)
+                .mapToInt(measured ->
+                    measured.roundsToExclude(limit.notEstablished() ? limit.most() : 1)))
         .max();
   }
 
-  private Row judge(Slowdown slowdown, double limit, boolean busy) {
+  private Row check(Slowdown slowdown, double limit, boolean overloaded) {
     Double factor = slowdown.factor();
     Double upperBound = slowdown.most();
     LimitOutcome outcome = LimitOutcome.UNDECIDED;
@@ -193,7 +197,7 @@ public record SlowdownLimits(Map<String, Double> most, boolean strict) {
     if (factor != null && upperBound != null) {
       if (factor > limit) {
         outcome = slowdown.wasSlower() ? LimitOutcome.MISSED : LimitOutcome.UNDECIDED;
-      } else if (!busy) {
+      } else if (!overloaded) {
         notEstablished = upperBound > limit;
         outcome = strict && notEstablished ? LimitOutcome.UNDECIDED : LimitOutcome.KEPT;
       }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.JsonFiles;
-import dev.faultline.results.compare.ComparedRun.Judged;
+import dev.faultline.results.compare.ComparedRun.Checked;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ import java.util.Set;
  * @param systems the systems, in the order in which they first ran
  * @param slowdowns how much slower each system was than the first; empty in files of older releases
  * @param limits the results of checking the slowdown limits; empty in files of older releases
- * @param figures the ratio of each system to the first, by {@link RunFigure}; only for simulated
+ * @param figures the ratio of each system to the first, by {@link RunMetric}; only for simulated
  *     systems
  */
 public record SystemComparison(
@@ -47,10 +47,10 @@ public record SystemComparison(
   public static final int VERSION = 1;
 
   /** Separates the values of a setting that differs between rounds. */
-  static final String OR = " / ";
+  static final String VALUE_SEPARATOR = " / ";
 
   /** The value of a setting that a system does not report. */
-  public static final String NOT_TOLD = "not told";
+  public static final String UNREPORTED = "not told";
 
   /**
    * One setting of the compared systems.
@@ -78,11 +78,11 @@ public record SystemComparison(
     SequencedMap<String, List<ComparedRun>> bySystem = new LinkedHashMap<>();
     runs.forEach(
         run -> bySystem.computeIfAbsent(run.system(), unused -> new ArrayList<>()).add(run));
-    PunctualRounds punctual = new PunctualRounds(runs);
+    OverloadedRoundFilter roundFilter = new OverloadedRoundFilter(runs);
     List<SystemStatistics> systems =
         bySystem.entrySet().stream()
-            .map(
-                system -> SystemStatisticsReader.read(system.getKey(), system.getValue(), punctual))
+            .map(system ->
+                SystemStatisticsReader.read(system.getKey(), system.getValue(), roundFilter))
             .toList();
     Set<String> names = new LinkedHashSet<>();
     bySystem.values().forEach(all -> all.forEach(run -> names.addAll(run.settings().keySet())));
@@ -92,20 +92,21 @@ public record SystemComparison(
             ? List.of()
             : Slowdown.compare(
                 bySystem.keySet(),
-                punctual.evidence(bySystem.values().stream().flatMap(List::stream).toList()));
+                roundFilter.usableRuns(bySystem.values().stream().flatMap(List::stream).toList()));
     List<Slowdown> figures =
-        Slowdown.compareFigures(
+        Slowdown.compareMetrics(
             bySystem.keySet(),
-            runs.stream().filter(Judged.class::isInstance).map(Judged.class::cast).toList());
-    List<SlowdownLimits.Row> judged =
-        limits.judge(
+            runs.stream().filter(Checked.class::isInstance).map(Checked.class::cast).toList());
+    List<SlowdownLimits.Row> limitResults =
+        limits.check(
             bySystem.keySet().stream().skip(1).toList(),
             slowdowns,
-            punctual.onlyGreatDifferencesShow());
+            roundFilter.hasTooFewValidRounds());
     List<String> conclusion =
-        new Conclusion(systems, slowdowns, figures, punctual)
-            .sentences(verdict(systems, judged), judged, settings);
-    return new SystemComparison(VERSION, conclusion, systems, settings, slowdowns, judged, figures);
+        new Conclusion(systems, slowdowns, figures, roundFilter)
+            .sentences(verdict(systems, limitResults), limitResults, settings);
+    return new SystemComparison(
+        VERSION, conclusion, systems, settings, slowdowns, limitResults, figures);
   }
 
   /**
@@ -113,11 +114,12 @@ public record SystemComparison(
    * speed is meaningless.
    */
   private static boolean areSimulated(List<ComparedRun> runs) {
-    return runs.stream().anyMatch(run -> run instanceof Judged one && one.summary().isSimulated());
+    return runs.stream()
+        .anyMatch(run -> run instanceof Checked checked && checked.summary().isSimulated());
   }
 
   /** Returns a copy whose conclusion reports the rounds that were replaced for {@code reasons}. */
-  public SystemComparison afterReplacing(List<String> reasons) {
+  public SystemComparison withReplacedRounds(List<String> reasons) {
     if (reasons.isEmpty()) {
       return this;
     }
@@ -157,22 +159,22 @@ public record SystemComparison(
    * Estimates how many rounds would decide the undecided limits. Returns empty if more rounds
    * cannot help.
    */
-  public OptionalInt roundsToSettle() {
-    return SlowdownLimits.roundsToSettle(limits(), slowdowns());
+  public OptionalInt roundsToDecide() {
+    return SlowdownLimits.roundsForUndecided(limits(), slowdowns());
   }
 
   private static Setting setting(String name, Map<String, List<ComparedRun>> bySystem) {
     Map<String, String> values = new LinkedHashMap<>();
     Set<String> distinct = new LinkedHashSet<>();
     bySystem.forEach((system, runs) -> {
-      Set<String> own = new LinkedHashSet<>();
-      runs.forEach(run -> own.add(run.settings().getOrDefault(name, NOT_TOLD)));
-      distinct.addAll(own);
-      values.put(system, String.join(OR, own));
+      Set<String> systemValues = new LinkedHashSet<>();
+      runs.forEach(run -> systemValues.add(run.settings().getOrDefault(name, UNREPORTED)));
+      distinct.addAll(systemValues);
+      values.put(system, String.join(VALUE_SEPARATOR, systemValues));
     });
     // The value may vary between rounds, as long as it does so equally for all systems.
     boolean same = values.values().stream().distinct().count() == 1;
-    return new Setting(name, values, same && !distinct.contains(NOT_TOLD));
+    return new Setting(name, values, same && !distinct.contains(UNREPORTED));
   }
 
   /** Writes this comparison to {@code file}, so that readers never see partial content. */

@@ -9,7 +9,7 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.results.RunSummary;
-import dev.faultline.results.compare.ComparedRun.Judged;
+import dev.faultline.results.compare.ComparedRun.Checked;
 import dev.faultline.results.compare.ComparedRun.NotStarted;
 import dev.faultline.results.compare.RunStatistics.ConditionStatistics;
 import dev.faultline.results.compare.RunStatistics.ErrorCount;
@@ -38,65 +38,69 @@ final class SystemStatisticsReader {
    * Returns the statistics of {@code system}. Timings use only the runs that are valid for
    * comparing speed.
    */
-  static SystemStatistics read(String system, List<ComparedRun> rounds, PunctualRounds punctual) {
+  static SystemStatistics read(
+      String system, List<ComparedRun> rounds, OverloadedRoundFilter roundFilter) {
     List<ComparedRun> runs =
         rounds.stream().sorted(Comparator.comparingInt(ComparedRun::round)).toList();
-    List<Judged> judged =
-        runs.stream().filter(Judged.class::isInstance).map(Judged.class::cast).toList();
-    List<RunStatistics> timely = punctual.evidence(runs).stream().map(Judged::statistics).toList();
+    List<Checked> checkedRuns =
+        runs.stream().filter(Checked.class::isInstance).map(Checked.class::cast).toList();
+    List<RunStatistics> usableStatistics =
+        roundFilter.usableRuns(runs).stream().map(Checked::statistics).toList();
     Map<String, OutcomeCounts> operations = new LinkedHashMap<>();
-    judged.forEach(run ->
+    checkedRuns.forEach(run ->
         run.statistics()
             .operations()
             .forEach((f, counts) -> operations.merge(f, counts, OutcomeCounts::plus)));
     Map<String, List<ConditionRow>> functions = new LinkedHashMap<>();
-    timely.stream()
+    usableStatistics.stream()
         .flatMap(run -> run.functions().keySet().stream())
         .distinct()
-        .forEach(f -> functions.put(f, conditions(timely, run -> run.functions().get(f))));
+        .forEach(
+            f -> functions.put(f, conditions(usableStatistics, run -> run.functions().get(f))));
     return new SystemStatistics(
         system,
-        judged.stream()
+        checkedRuns.stream()
             .map(run -> run.summary().describeSystemAs(system))
             .findFirst()
             .orElse(system),
         runs.stream().map(SystemStatisticsReader::row).toList(),
-        checks(judged),
-        counterexample(judged),
+        checks(checkedRuns),
+        counterexample(checkedRuns),
         operations,
-        conditions(timely, RunStatistics::conditions),
-        recovery(timely),
+        conditions(usableStatistics, RunStatistics::conditions),
+        recovery(usableStatistics),
         Spread.of(
-            judged.stream()
+            checkedRuns.stream()
                 .map(run -> run.statistics().leaderChanges())
                 .filter(Objects::nonNull)
                 .map(Integer::doubleValue)
                 .toList()),
-        ErrorCount.sum(judged.stream().flatMap(run -> run.statistics().errors().stream()).toList()),
-        ServerMetrics.of(judged.stream().map(Judged::metrics).toList(), Long::sum),
+        ErrorCount.sum(
+            checkedRuns.stream().flatMap(run -> run.statistics().errors().stream()).toList()),
+        ServerMetrics.of(checkedRuns.stream().map(Checked::metrics).toList(), Long::sum),
         List.of(),
         functions);
   }
 
   private static RunRow row(ComparedRun run) {
     return switch (run) {
-      case Judged one -> {
-        RunSummary summary = one.summary();
+      case Checked result -> {
+        RunSummary summary = result.summary();
         yield new RunRow(
-            one.round(),
+            result.round(),
             summary.verdict(),
             summary.reason(),
             summary.seed(),
-            one.directory().toString());
+            result.directory().toString());
       }
-      case NotStarted one ->
-          new RunRow(one.round(), SystemStatistics.NOT_STARTED, one.reason(), null, null);
+      case NotStarted result ->
+          new RunRow(result.round(), SystemStatistics.NOT_STARTED, result.reason(), null, null);
     };
   }
 
-  private static List<CheckRow> checks(List<Judged> judged) {
+  private static List<CheckRow> checks(List<Checked> checkedRuns) {
     Map<String, Map<String, Integer>> verdicts = new LinkedHashMap<>();
-    judged.stream()
+    checkedRuns.stream()
         .flatMap(run -> run.checks().stream())
         .forEach(check ->
             verdicts
@@ -107,8 +111,8 @@ final class SystemStatisticsReader {
         .toList();
   }
 
-  private static @Nullable Counterexample counterexample(List<Judged> judged) {
-    for (Judged run : judged) {
+  private static @Nullable Counterexample counterexample(List<Checked> checkedRuns) {
+    for (Checked run : checkedRuns) {
       for (CheckResult check : run.checks()) {
         if (check.verdict() instanceof Verdict.Invalid) {
           String claim =

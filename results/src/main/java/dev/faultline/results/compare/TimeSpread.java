@@ -20,22 +20,23 @@ public record TimeSpread(
     @Nullable Long maxNanos) {
 
   /**
-   * Returns the spread of the finished samples {@code nanos}, with {@code never} additional
+   * Returns the spread of the finished samples {@code nanos}, with {@code unfinished} additional
    * unfinished ones.
    */
-  public static TimeSpread of(Collection<Long> nanos, int never) {
+  public static TimeSpread of(Collection<Long> nanos, int unfinished) {
     List<Long> sorted = nanos.stream().sorted().toList();
     int size = sorted.size();
     if (size == 0) {
-      return new TimeSpread(0, never, null, null, null);
+      return new TimeSpread(0, unfinished, null, null, null);
     }
     long low = sorted.get((size - 1) / 2);
     long high = sorted.get(size / 2);
-    return new TimeSpread(size, never, sorted.getFirst(), low + (high - low) / 2, sorted.getLast());
+    return new TimeSpread(
+        size, unfinished, sorted.getFirst(), low + (high - low) / 2, sorted.getLast());
   }
 
   /** Returns the total number of samples, finished or not. */
-  public int occasions() {
+  public int sampleCount() {
     return count + never;
   }
 
@@ -45,15 +46,15 @@ public record TimeSpread(
     if (minNanos == null || medianNanos == null || maxNanos == null) {
       return never == 0 ? "–" : "never (n=" + never + ")";
     }
-    String middle = NumberText.duration(medianNanos);
+    String median = NumberText.duration(medianNanos);
     String min = NumberText.duration(minNanos);
     String max = never > 0 ? "never" : NumberText.duration(maxNanos);
-    String unit = middle.substring(middle.lastIndexOf(' '));
+    String unit = median.substring(median.lastIndexOf(' '));
     String range =
         hasUnit(min, unit) && hasUnit(max, unit)
             ? min.replace(unit, "") + "–" + max.replace(unit, "")
             : min + "–" + max;
-    return "%s (%sn=%s)".formatted(middle, occasions() == 1 ? "" : range + ", ", occasions());
+    return "%s (%sn=%s)".formatted(median, sampleCount() == 1 ? "" : range + ", ", sampleCount());
   }
 
   private static boolean hasUnit(String duration, String unit) {

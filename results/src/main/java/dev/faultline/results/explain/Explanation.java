@@ -83,11 +83,11 @@ public record Explanation(
      */
     public static Cause of(
         String fault, FailureRate with, FailureRate without, int otherViolations) {
-      boolean matters = with.pValueOfExceeding(without) <= FailureRate.SIGNIFICANCE;
+      boolean isSignificant = with.pValueOfExceeding(without) <= FailureRate.SIGNIFICANCE;
       String conclusion =
           without.failures() > 0
-              ? (matters ? "contributes" : "unnecessary")
-              : (matters ? "necessary" : "uncertain");
+              ? (isSignificant ? "contributes" : "unnecessary")
+              : (isSignificant ? "necessary" : "uncertain");
       return new Cause(fault, conclusion, with, without, otherViolations);
     }
   }

@@ -74,25 +74,28 @@ public final class ExplanationText {
     lines.addAll(style.wrap("", title));
   }
 
-  private void paragraph(String lead, String text) {
-    lines.addAll(style.wrap(lead, text));
+  private void paragraph(String prefix, String text) {
+    lines.addAll(style.wrap(prefix, text));
   }
 
   /** Adds text from the system under test, which may have no spaces at which to wrap it. */
-  private void excerpt(String lead, String text) {
-    int room = Math.max(style.width() - lead.length(), PLOT_COLUMNS);
+  private void excerpt(String prefix, String text) {
+    int availableWidth = Math.max(style.width() - prefix.length(), PLOT_COLUMNS);
     String rest = text.strip();
     for (int row = 1; row == 1 || !rest.isEmpty(); row++) {
-      String part = ScreenText.fitting(rest, room);
-      int blank = part.lastIndexOf(' ');
+      String part = ScreenText.truncate(rest, availableWidth);
+      int lastSpace = part.lastIndexOf(' ');
       if (part.length() < rest.length() && row == MAX_ROWS) {
-        part = ScreenText.fitting(rest, room - 1) + "…";
+        part = ScreenText.truncate(rest, availableWidth - 1) + "…";
         rest = "";
       } else {
-        part = part.length() < rest.length() && blank > room / 2 ? part.substring(0, blank) : part;
+        part =
+            part.length() < rest.length() && lastSpace > availableWidth / 2
+                ? part.substring(0, lastSpace)
+                : part;
         rest = rest.substring(part.length()).stripLeading();
       }
-      lines.add(((row == 1 ? lead : " ".repeat(lead.length())) + part).stripTrailing());
+      lines.add(((row == 1 ? prefix : " ".repeat(prefix.length())) + part).stripTrailing());
     }
   }
 
@@ -130,13 +133,13 @@ public final class ExplanationText {
     }
     for (Cause cause : explanation.causes()) {
       String counts =
-          "%s runs fail without it".formatted(cause.without().counts())
-              + (cause.with().runs() == 0 ? "" : ", " + cause.with().counts() + " with it");
+          "%s runs fail without it".formatted(cause.without().formatCounts())
+              + (cause.with().runs() == 0 ? "" : ", " + cause.with().formatCounts() + " with it");
       paragraph(
           String.format("  %-12s ", cause.conclusion()),
           cause.fault()
               + ": "
-              + ScreenText.unbroken(counts)
+              + ScreenText.nonBreaking(counts)
               + (cause.otherViolations() == 0
                   ? ""
                   : "; %d without it have another violation".formatted(cause.otherViolations())));
@@ -157,7 +160,7 @@ public final class ExplanationText {
               "%s%s  %9s  %.0f%% to %.0f%%",
               time(point.nanos()),
               plot(rate),
-              rate.counts(),
+              rate.formatCounts(),
               100 * rate.low(),
               100 * rate.high()));
     }
@@ -168,23 +171,23 @@ public final class ExplanationText {
   private static String plot(FailureRate rate) {
     StringBuilder plot = new StringBuilder(" ".repeat(PLOT_COLUMNS));
     for (int i = column(rate.low()); i <= column(rate.high()); i++) {
-      plot.setCharAt(i, i == column(rate.share()) ? 'o' : '-');
+      plot.setCharAt(i, i == column(rate.fraction()) ? 'o' : '-');
     }
     return plot.toString();
   }
 
-  private static int column(double share) {
-    return (int) Math.round(share * (PLOT_COLUMNS - 1));
+  private static int column(double fraction) {
+    return (int) Math.round(fraction * (PLOT_COLUMNS - 1));
   }
 
-  private record Row(long nanos, String parties, String text) {
+  private record Row(long nanos, String endpoints, String text) {
 
     static Row of(Message message) {
-      String fate = message.fate();
+      String deliveryNote = message.deliveryNote();
       return new Row(
           message.sentNanos(),
           message.from() + (message.arrivedNanos() == null ? " -x " : " -> ") + message.to(),
-          (fate.isEmpty() ? "" : "[" + fate + "] ")
+          (deliveryNote.isEmpty() ? "" : "[" + deliveryNote + "] ")
               + (message.operation() == null ? "" : "#" + message.operation() + " ")
               + message.text());
     }
@@ -212,10 +215,10 @@ public final class ExplanationText {
   }
 
   private void rows(String indent, List<Row> rows) {
-    int width = rows.stream().mapToInt(row -> row.parties().length()).max().orElse(0);
+    int width = rows.stream().mapToInt(row -> row.endpoints().length()).max().orElse(0);
     for (Row row : rows) {
-      String padding = " ".repeat(width - row.parties().length() + 2);
-      excerpt(indent + time(row.nanos()) + row.parties() + padding, row.text());
+      String padding = " ".repeat(width - row.endpoints().length() + 2);
+      excerpt(indent + time(row.nanos()) + row.endpoints() + padding, row.text());
     }
   }
 
@@ -257,12 +260,12 @@ public final class ExplanationText {
       paragraph(time(tree.nanos()), tree.title() + ":");
       List<String> shown = outerLevels(tree.frames());
       shown.forEach(line -> excerpt(" ".repeat(4 + indentation(line)), line));
-      omitted(tree.frames().size() - shown.size());
+      addOmittedCount(tree.frames().size() - shown.size());
     }
     for (Stack stack : trace.stacks()) {
       paragraph(time(stack.nanos()), stack.title() + ":");
       stack.frames().stream().limit(MAX_FRAMES).forEach(frame -> excerpt("    ", frame));
-      omitted(stack.frames().size() - MAX_FRAMES);
+      addOmittedCount(stack.frames().size() - MAX_FRAMES);
     }
   }
 
@@ -285,7 +288,7 @@ public final class ExplanationText {
     return line.length() - line.stripLeading().length();
   }
 
-  private void omitted(int count) {
+  private void addOmittedCount(int count) {
     if (count > 0) {
       lines.add("    … and " + count + " more, in the report and in explain.json");
     }

@@ -35,7 +35,7 @@ public record FailureRate(int failures, int runs, double low, double high) {
   }
 
   /** Returns the fraction of the runs that failed, or 0 if there were none. */
-  public double share() {
+  public double fraction() {
     return runs == 0 ? 0 : (double) failures / runs;
   }
 
@@ -46,11 +46,11 @@ public record FailureRate(int failures, int runs, double low, double high) {
   public double pValueOfExceeding(FailureRate other) {
     int allFailures = failures + other.failures;
     double probability = 0;
-    for (int here = failures; here <= Math.min(runs, allFailures); here++) {
+    for (int k = failures; k <= Math.min(runs, allFailures); k++) {
       probability +=
           Math.exp(
-              logBinomial(runs, here)
-                  + logBinomial(other.runs, allFailures - here)
+              logBinomial(runs, k)
+                  + logBinomial(other.runs, allFailures - k)
                   - logBinomial(runs + other.runs, allFailures));
     }
     return probability;
@@ -65,7 +65,7 @@ public record FailureRate(int failures, int runs, double low, double high) {
   }
 
   /** Formats the counts: {@code 3 of 10}. */
-  public String counts() {
+  public String formatCounts() {
     return failures + " of " + runs;
   }
 }

@@ -47,18 +47,9 @@ public record Message(
   }
 
   /** Returns a copy with another {@link #id} and {@link #operation}. */
-  public Message with(int otherId, @Nullable Integer otherOperation) {
+  public Message with(int newId, @Nullable Integer newOperation) {
     return new Message(
-        otherId,
-        sentNanos,
-        arrivedNanos,
-        readNanos,
-        from,
-        to,
-        sizeBytes,
-        type,
-        text,
-        otherOperation);
+        newId, sentNanos, arrivedNanos, readNanos, from, to, sizeBytes, type, text, newOperation);
   }
 
   /** Returns whether both the sender and the receiver are nodes. */
@@ -67,7 +58,7 @@ public record Message(
   }
 
   /** Describes an unusual delivery, such as {@code lost}; empty for a normal one. */
-  public String fate() {
+  public String deliveryNote() {
     if (arrivedNanos == null) {
       return "lost";
     }

@@ -11,7 +11,7 @@ import dev.faultline.results.compare.SystemComparison;
 import dev.faultline.results.compare.SystemStatistics;
 import dev.faultline.results.compare.SystemStatistics.ConditionRow;
 import dev.faultline.results.compare.SystemStatistics.RunRow;
-import dev.faultline.results.text.SideBySide;
+import dev.faultline.results.text.SideBySideTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,20 +36,20 @@ public final class ComparePage {
    * The highest index of a latency curve. It corresponds to one in a million, which is more than
    * any run can resolve.
    */
-  private static final int MAX_TENTHS = 60;
+  private static final int MAX_CURVE_INDEX = 60;
 
   /** The number of time bins into which a run is divided, so that runs can be overlaid. */
   private static final int BINS = 120;
 
   /** The page's data. The scripts depend on these component names. Times are in microseconds. */
-  private record Story(
+  private record PageData(
       String verdict,
       List<String> sentences,
       List<String> systems,
       List<String> heads,
-      List<SideBySide.Section> sections,
+      List<SideBySideTable.Section> sections,
       List<Curve> curves,
-      List<Course> courses) {}
+      List<TimeSeries> courses) {}
 
   /**
    * The latency distribution of a system's successful operations.
@@ -66,15 +66,15 @@ public final class ComparePage {
    * @param ok the number of successes that completed in each bin
    * @param medians the median latency of the successes in each bin; -1 if there are none
    */
-  private record Course(
+  private record TimeSeries(
       String system,
       int round,
       long step,
-      List<RunStory.Fault> faults,
+      List<RunPageData.Fault> faults,
       List<Integer> ok,
       List<Long> medians) {}
 
-  private final Map<Path, Course> courses = new HashMap<>();
+  private final Map<Path, TimeSeries> seriesByRun = new HashMap<>();
 
   public ComparePage() {}
 
@@ -83,45 +83,46 @@ public final class ComparePage {
    */
   public void write(Path file, SystemComparison comparison) throws IOException {
     List<Curve> curves = new ArrayList<>();
-    List<Course> read = new ArrayList<>();
+    List<TimeSeries> series = new ArrayList<>();
     for (SystemStatistics system : comparison.systems()) {
       curves(system.system(), "", system.conditions(), curves);
       system.functions().forEach((f, rows) -> curves(system.system(), f, rows, curves));
       for (RunRow run : system.runs()) {
         if (run.directory() != null) {
-          course(file, system.system(), run.round(), run.directory(), read);
+          timeSeries(file, system.system(), run.round(), run.directory(), series);
         }
       }
     }
     ComparisonReport report = new ComparisonReport(comparison);
-    Story story =
-        new Story(
+    PageData data =
+        new PageData(
             report.verdict(),
             report.sentences(),
             comparison.systems().stream().map(SystemStatistics::system).toList(),
-            report.table().heads(),
+            report.table().headers(),
             report.table().sections(),
             curves,
-            read);
-    String words = String.join("\n", report.sentences());
-    new PageFile("Comparison", words, SCRIPTS, story, unused -> {}).write(file);
+            series);
+    String fallbackText = String.join("\n", report.sentences());
+    new PageFile("Comparison", fallbackText, SCRIPTS, data, unused -> {}).write(file);
   }
 
-  private void course(Path file, String system, int round, String directory, List<Course> read)
+  private void timeSeries(
+      Path file, String system, int round, String directory, List<TimeSeries> series)
       throws IOException {
     // Resolve relative to the page, because the comparison's directory may have been moved.
     Path run = file.resolveSibling("runs").resolve(Path.of(directory).getFileName());
     Path history = run.resolve("history.ndjson");
-    if (!courses.containsKey(run) && Files.exists(history)) {
-      courses.put(run, course(system, round, HistoryReader.read(history)));
+    if (!seriesByRun.containsKey(run) && Files.exists(history)) {
+      seriesByRun.put(run, timeSeries(system, round, HistoryReader.read(history)));
     }
-    Course known = courses.get(run);
-    if (known != null) {
-      read.add(known);
+    TimeSeries cached = seriesByRun.get(run);
+    if (cached != null) {
+      series.add(cached);
     }
   }
 
-  private static Course course(String system, int round, History history) {
+  private static TimeSeries timeSeries(String system, int round, History history) {
     FaultWindows nemesis = FaultWindows.of(history);
     long last = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
     long begin = nemesis.phase(Phase.MAIN).map(Phase::timeNanos).orElse(0L);
@@ -134,15 +135,15 @@ public final class ComparePage {
           && history.type(i) == EventType.OK
           && bin >= 0
           && bin < BINS) {
-        long took = history.timeNanos(i) - history.timeNanos(history.counterpart(i));
-        latencies.get((int) bin).add(took / 1_000);
+        long latencyNanos = history.timeNanos(i) - history.timeNanos(history.counterpart(i));
+        latencies.get((int) bin).add(latencyNanos / 1_000);
       }
     }
-    return new Course(
+    return new TimeSeries(
         system,
         round,
         step / 1_000,
-        nemesis.windows().stream().map(fault -> RunStory.Fault.of(fault, begin)).toList(),
+        nemesis.windows().stream().map(fault -> RunPageData.Fault.of(fault, begin)).toList(),
         latencies.stream().map(List::size).toList(),
         latencies.stream()
             .map(bin -> bin.isEmpty() ? -1L : bin.stream().sorted().toList().get(bin.size() / 2))
@@ -150,10 +151,10 @@ public final class ComparePage {
   }
 
   private static void curves(
-      String system, String function, List<ConditionRow> rows, List<Curve> to) {
+      String system, String function, List<ConditionRow> rows, List<Curve> target) {
     for (ConditionRow row : rows) {
       if (row.raw().count() > 0) {
-        to.add(new Curve(system, function, row.condition(), latencies(row)));
+        target.add(new Curve(system, function, row.condition(), latencies(row)));
       }
     }
   }
@@ -162,10 +163,10 @@ public final class ComparePage {
     try {
       Histogram histogram = Histogram.fromString(row.histogram());
       List<Long> latencies = new ArrayList<>();
-      for (int tenth = 0; tenth <= MAX_TENTHS; tenth++) {
-        double rest = Math.pow(10, -tenth / 10.0);
-        latencies.add(histogram.getValueAtPercentile(100 * (1 - rest)) / 1_000);
-        if (rest * histogram.getTotalCount() < 1) {
+      for (int index = 0; index <= MAX_CURVE_INDEX; index++) {
+        double tailFraction = Math.pow(10, -index / 10.0);
+        latencies.add(histogram.getValueAtPercentile(100 * (1 - tailFraction)) / 1_000);
+        if (tailFraction * histogram.getTotalCount() < 1) {
           break;
         }
       }

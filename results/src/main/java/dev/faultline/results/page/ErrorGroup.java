@@ -27,7 +27,7 @@ record ErrorGroup(
     long to) {
 
   /** Matches the numbers and addresses that vary between messages of the same error. */
-  private static final Pattern VARIES = Pattern.compile("\\d+([.:]\\d+)*");
+  private static final Pattern VARIABLE_PARTS = Pattern.compile("\\d+([.:]\\d+)*");
 
   /** Matches the call details that gRPC appends: {@code [closed=[], open=[[remote_addr=…]]]}. */
   private static final Pattern GRPC_CALL_DETAILS = Pattern.compile("\\s*\\[\\w+=.*");
@@ -37,15 +37,15 @@ record ErrorGroup(
 
   /** Returns the errors in {@code history}, the most frequent first. */
   static List<ErrorGroup> allIn(History history) {
-    Map<List<Object>, List<Integer>> alike = new LinkedHashMap<>();
+    Map<List<Object>, List<Integer>> eventsByGroup = new LinkedHashMap<>();
     for (int i = 0; i < history.size(); i++) {
       OperationError error = history.process(i) == Event.NEMESIS ? null : history.error(i);
       if (error != null) {
         List<Object> kind = List.of(error.code(), history.type(i), error.definite());
-        alike.computeIfAbsent(kind, unused -> new ArrayList<>()).add(i);
+        eventsByGroup.computeIfAbsent(kind, unused -> new ArrayList<>()).add(i);
       }
     }
-    return alike.values().stream()
+    return eventsByGroup.values().stream()
         .map(events -> of(history, events))
         .sorted(Comparator.comparingLong(ErrorGroup::count).reversed())
         .toList();
@@ -65,7 +65,7 @@ record ErrorGroup(
         errors.stream()
             .map(OperationError::message)
             .filter(message -> !message.isEmpty())
-            .map(ErrorGroup::plain)
+            .map(ErrorGroup::normalize)
             .distinct()
             .limit(MAX_MESSAGES)
             .toList(),
@@ -73,9 +73,9 @@ record ErrorGroup(
         history.timeNanos(events.getLast()) / 1_000);
   }
 
-  private static String plain(String message) {
-    String plain =
-        VARIES.matcher(GRPC_CALL_DETAILS.matcher(message).replaceFirst("")).replaceAll("…");
-    return plain.substring(0, Math.min(MAX_MESSAGE_LENGTH, plain.length()));
+  private static String normalize(String message) {
+    String normalized =
+        VARIABLE_PARTS.matcher(GRPC_CALL_DETAILS.matcher(message).replaceFirst("")).replaceAll("…");
+    return normalized.substring(0, Math.min(MAX_MESSAGE_LENGTH, normalized.length()));
   }
 }

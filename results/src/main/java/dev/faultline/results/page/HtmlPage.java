@@ -21,33 +21,33 @@ public final class HtmlPage extends MarkupWriter {
   public HtmlPage(String title) {
     super("<!doctype html>");
     open("html", "lang", "en").open("head");
-    empty("meta", "charset", "utf-8");
-    empty("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
-    empty("meta", "http-equiv", "Content-Security-Policy", "content", POLICY);
+    emptyElement("meta", "charset", "utf-8");
+    emptyElement("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
+    emptyElement("meta", "http-equiv", "Content-Security-Policy", "content", POLICY);
     leaf("title", title + " – Faultline");
-    leaf("style", ResourceText.beside(HtmlPage.class, "pages.css")).close();
+    leaf("style", ResourceText.read(HtmlPage.class, "pages.css")).close();
     open("body").open("main");
   }
 
   /** Writes a verdict with its symbol, so that no information depends on colour alone. */
   public void verdict(String verdict) {
     String mark = verdict.equals("VALID") ? "✓" : verdict.equals("INVALID") ? "✕" : "?";
-    String kind = mark.equals("?") ? "unknown" : verdict.toLowerCase(Locale.ROOT);
-    open("p", "class", "verdict " + kind)
+    String cssClass = mark.equals("?") ? "unknown" : verdict.toLowerCase(Locale.ROOT);
+    open("p", "class", "verdict " + cssClass)
         .leaf("span", mark, "aria-hidden", "true")
         .text(" " + verdict)
         .close();
   }
 
   /** Writes a de-emphasized note. */
-  public void remark(String text) {
+  public void note(String text) {
     leaf("p", text, "class", "soft");
   }
 
   /** Writes a table of plain text. */
-  public void table(List<String> heads, List<List<String>> rows) {
+  public void table(List<String> headers, List<List<String>> rows) {
     open("div", "class", "wide").open("table").open("tr");
-    heads.forEach(head -> leaf("th", head));
+    headers.forEach(header -> leaf("th", header));
     close();
     for (List<String> row : rows) {
       open("tr");

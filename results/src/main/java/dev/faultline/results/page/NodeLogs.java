@@ -5,7 +5,7 @@ import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.SyntaxException;
 import dev.faultline.checkers.logs.LogFiles;
-import dev.faultline.results.WallReading;
+import dev.faultline.results.WallClockAnchor;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clock relates the wall clock, which nodes use in their logs, to the run's clock
  */
-public record NodeLogs(Path directory, WallReading clock) {
+public record NodeLogs(Path directory, WallClockAnchor clock) {
 
   private static final Pattern TIME =
       Pattern.compile("(?<!\\d)((?:[01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d)(?:[.,](\\d{1,9}))?(?!\\d)");
@@ -44,16 +44,18 @@ public record NodeLogs(Path directory, WallReading clock) {
   private static final Pattern AFTER_TIME =
       Pattern.compile(" ?(Z|UTC|GMT|[+-]\\d\\d:?\\d\\d)?[\\])]*(?=\\s|$)");
 
-  private static final long UNTIMED = Long.MIN_VALUE;
+  private static final long NO_TIMESTAMP = Long.MIN_VALUE;
 
   /** How far into a line to look for its timestamp. A later time is part of the message. */
-  private static final int TIME_WITHIN = 60;
+  private static final int TIMESTAMP_SEARCH_LENGTH = 60;
 
   /** Matches a routine log level and logger name, which are removed. Warnings keep their level. */
-  private static final Pattern USUAL = Pattern.compile("^(INFO|DEBUG|TRACE)\\s+(\\S+ - )?");
+  private static final Pattern ROUTINE_LEVEL_PREFIX =
+      Pattern.compile("^(INFO|DEBUG|TRACE)\\s+(\\S+ - )?");
 
   /** The fields of etcd's JSON log lines that are not appended to the message. */
-  private static final List<String> ASIDE = List.of("level", "ts", "caller", "msg", "logger");
+  private static final List<String> OMITTED_FIELDS =
+      List.of("level", "ts", "caller", "msg", "logger");
 
   /** The length at which messages are truncated. Anything longer may be a memory dump. */
   private static final int MAX_MESSAGE_LENGTH = 4_000;
@@ -79,13 +81,13 @@ public record NodeLogs(Path directory, WallReading clock) {
   private record RawLine(String node, long nanos, long number, String text) {
 
     long distanceTo(long otherNanos) {
-      return nanos == UNTIMED ? Long.MAX_VALUE : Math.abs(nanos - otherNanos);
+      return nanos == NO_TIMESTAMP ? Long.MAX_VALUE : Math.abs(nanos - otherNanos);
     }
 
     Line parsed() {
-      Matcher time = timeIn(text);
-      String message = words(time.find() ? withoutTime(text, time) : text);
-      return new Line(node, nanos == UNTIMED ? null : nanos / 1_000, message);
+      Matcher time = timestampMatcher(text);
+      String message = messageOf(time.find() ? withoutTime(text, time) : text);
+      return new Line(node, nanos == NO_TIMESTAMP ? null : nanos / 1_000, message);
     }
   }
 
@@ -98,19 +100,20 @@ public record NodeLogs(Path directory, WallReading clock) {
     long count = 0;
     for (String node : nodes) {
       Path logs = directory.resolve(node).normalize();
-      for (Path file : LogFiles.in(logs.startsWith(directory.normalize()) ? logs : null, "*.log")) {
+      for (Path file :
+          LogFiles.list(logs.startsWith(directory.normalize()) ? logs : null, "*.log")) {
         // Malformed UTF-8 is replaced, because a crashing node may write anything.
         try (BufferedReader reader =
             new BufferedReader(
                 new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
-          long nanos = UNTIMED;
+          long nanos = NO_TIMESTAMP;
           for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-            Matcher time = timeIn(line);
+            Matcher time = timestampMatcher(line);
             if (time.find()) {
               nanos = runNanos(LocalTime.parse(time.group().replace(',', '.')), focusNanos);
             }
-            String kept = line.substring(0, Math.min(line.length(), 2 * MAX_MESSAGE_LENGTH));
-            furthestFirst.add(new RawLine(node, nanos, count++, kept));
+            String truncated = line.substring(0, Math.min(line.length(), 2 * MAX_MESSAGE_LENGTH));
+            furthestFirst.add(new RawLine(node, nanos, count++, truncated));
             if (furthestFirst.size() > maxLines) {
               furthestFirst.remove();
             }
@@ -126,8 +129,8 @@ public record NodeLogs(Path directory, WallReading clock) {
         count - furthestFirst.size());
   }
 
-  private static Matcher timeIn(String line) {
-    return TIME.matcher(line).region(0, Math.min(TIME_WITHIN, line.length()));
+  private static Matcher timestampMatcher(String line) {
+    return TIME.matcher(line).region(0, Math.min(TIMESTAMP_SEARCH_LENGTH, line.length()));
   }
 
   /**
@@ -158,25 +161,28 @@ public record NodeLogs(Path directory, WallReading clock) {
    * Returns the message of {@code line}, with JSON flattened, routine log levels removed, and its
    * length limited.
    */
-  private static String words(String line) {
-    String words = line.startsWith("{") ? ofJson(line) : USUAL.matcher(line).replaceFirst("");
-    return words.length() <= MAX_MESSAGE_LENGTH
-        ? words
-        : words.substring(0, MAX_MESSAGE_LENGTH) + "…";
+  private static String messageOf(String line) {
+    String message =
+        line.startsWith("{")
+            ? flattenJson(line)
+            : ROUTINE_LEVEL_PREFIX.matcher(line).replaceFirst("");
+    return message.length() <= MAX_MESSAGE_LENGTH
+        ? message
+        : message.substring(0, MAX_MESSAGE_LENGTH) + "…";
   }
 
-  private static String ofJson(String line) {
+  private static String flattenJson(String line) {
     try {
       if (JsonReader.parse(line) instanceof Json.Obj(Map<String, Json> members)
           && members.get("msg") instanceof Json.Text(String message)) {
         String level =
-            members.get("level") instanceof Json.Text(String word) && !word.equals("info")
-                ? word.toUpperCase(Locale.ROOT) + " "
+            members.get("level") instanceof Json.Text(String levelName) && !levelName.equals("info")
+                ? levelName.toUpperCase(Locale.ROOT) + " "
                 : "";
         return level
             + message
             + members.entrySet().stream()
-                .filter(member -> !ASIDE.contains(member.getKey()))
+                .filter(member -> !OMITTED_FIELDS.contains(member.getKey()))
                 .map(member -> " " + member.getKey() + "=" + JsonWriter.toString(member.getValue()))
                 .collect(Collectors.joining());
       }

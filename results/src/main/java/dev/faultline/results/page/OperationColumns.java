@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>the start time in microseconds, delta-encoded;
  *   <li>the duration in microseconds plus one, or 0 if the operation never completed;
  *   <li>the outcome: 0 for ok, 1 for a failed comparison, 2 for fail, and 3 for unknown;
- *   <li>four columns with the indexes of the function, key, node and error in {@link Names};
+ *   <li>four columns with the indexes of the function, key, node and error in {@link StringTables};
  *   <li>the process;
  *   <li>the lane in the timeline.
  * </ol>
@@ -41,17 +41,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class OperationColumns implements PageFile.Columns {
 
-  private static final int LONG_VALUE = 400;
-  private static final int SHORT_VALUE = 60;
+  private static final int MAX_VALUE_LENGTH = 400;
+  private static final int REDUCED_VALUE_LENGTH = 60;
 
   /**
-   * Histories with more operations than this truncate values at {@link #SHORT_VALUE}, so that
-   * transactions do not bloat the page.
+   * Histories with more operations than this truncate values at {@link #REDUCED_VALUE_LENGTH}, so
+   * that transactions do not bloat the page.
    */
-  private static final int MANY = 100_000;
+  private static final int LARGE_HISTORY_THRESHOLD = 100_000;
 
   /** The string tables that the columns index into. */
-  record Names(
+  record StringTables(
       int count,
       List<String> functions,
       List<String> keys,
@@ -68,14 +68,14 @@ final class OperationColumns implements PageFile.Columns {
   /** Assigns indexes to strings in order of first use. Index 0 means none. */
   private static final class Dictionary {
 
-    private final Map<String, Integer> numbers = new LinkedHashMap<>(Map.of("", 0));
+    private final Map<String, Integer> indexes = new LinkedHashMap<>(Map.of("", 0));
 
-    int number(@Nullable String word) {
-      return word == null ? 0 : numbers.computeIfAbsent(word, unused -> numbers.size());
+    int indexOf(@Nullable String value) {
+      return value == null ? 0 : indexes.computeIfAbsent(value, unused -> indexes.size());
     }
 
-    List<String> words() {
-      return new ArrayList<>(numbers.keySet());
+    List<String> values() {
+      return new ArrayList<>(indexes.keySet());
     }
   }
 
@@ -86,16 +86,16 @@ final class OperationColumns implements PageFile.Columns {
             .filter(i -> history.process(i) != Event.NEMESIS && history.type(i) == EventType.INVOKE)
             .toArray();
     for (int i : invocations) {
-      functions.number(history.f(i));
-      keys.number(history.key(i));
-      nodes.number(OperationText.finalNode(history, i));
-      errors.number(error(i));
+      functions.indexOf(history.f(i));
+      keys.indexOf(history.key(i));
+      nodes.indexOf(OperationText.finalNode(history, i));
+      errors.indexOf(error(i));
     }
   }
 
-  Names names() {
-    return new Names(
-        invocations.length, functions.words(), keys.words(), nodes.words(), errors.words());
+  StringTables stringTables() {
+    return new StringTables(
+        invocations.length, functions.values(), keys.values(), nodes.values(), errors.values());
   }
 
   /** Returns the row of the operation that was invoked at {@code index} of the history. */
@@ -110,34 +110,36 @@ final class OperationColumns implements PageFile.Columns {
 
   @Override
   public void writeTo(OutputStream out) throws IOException {
-    differences(out, history::place);
-    differences(out, i -> history.timeNanos(i) / 1_000);
+    writeDeltas(out, history::place);
+    writeDeltas(out, i -> history.timeNanos(i) / 1_000);
     List<IntToLongFunction> columns =
         List.of(
-            this::took,
+            this::encodedDuration,
             this::outcome,
-            i -> functions.number(history.f(i)),
-            i -> keys.number(history.key(i)),
-            i -> nodes.number(OperationText.finalNode(history, i)),
-            i -> errors.number(error(i)),
+            i -> functions.indexOf(history.f(i)),
+            i -> keys.indexOf(history.key(i)),
+            i -> nodes.indexOf(OperationText.finalNode(history, i)),
+            i -> errors.indexOf(error(i)),
             history::process);
     for (IntToLongFunction column : columns) {
       for (int i : invocations) {
-        number(out, column.applyAsLong(i));
+        writeVarint(out, column.applyAsLong(i));
       }
     }
     for (int lane : lanes()) {
-      number(out, lane);
+      writeVarint(out, lane);
     }
     OperationText text =
-        new OperationText(history, invocations.length > MANY ? SHORT_VALUE : LONG_VALUE);
+        new OperationText(
+            history,
+            invocations.length > LARGE_HISTORY_THRESHOLD ? REDUCED_VALUE_LENGTH : MAX_VALUE_LENGTH);
     for (int i : invocations) {
       out.write(text.value(i).replace('\n', ' ').getBytes(StandardCharsets.UTF_8));
       out.write('\n');
     }
   }
 
-  private long took(int invocation) {
+  private long encodedDuration(int invocation) {
     int end = history.counterpart(invocation);
     return end < 0 ? 0 : 1 + (history.timeNanos(end) - history.timeNanos(invocation)) / 1_000;
   }
@@ -157,22 +159,22 @@ final class OperationColumns implements PageFile.Columns {
     return error == null ? null : error.code();
   }
 
-  private void differences(OutputStream out, IntToLongFunction of) throws IOException {
+  private void writeDeltas(OutputStream out, IntToLongFunction column) throws IOException {
     long last = 0;
     for (int i : invocations) {
-      long next = of.applyAsLong(i);
-      number(out, next - last);
+      long next = column.applyAsLong(i);
+      writeVarint(out, next - last);
       last = next;
     }
   }
 
-  private static void number(OutputStream out, long signed) throws IOException {
-    long left = (signed << 1) ^ (signed >> 63);
-    while ((left & ~0x7FL) != 0) {
-      out.write((int) ((left & 0x7F) | 0x80));
-      left >>>= 7;
+  private static void writeVarint(OutputStream out, long signed) throws IOException {
+    long remaining = (signed << 1) ^ (signed >> 63);
+    while ((remaining & ~0x7FL) != 0) {
+      out.write((int) ((remaining & 0x7F) | 0x80));
+      remaining >>>= 7;
     }
-    out.write((int) left);
+    out.write((int) remaining);
   }
 
   /**
@@ -183,24 +185,24 @@ final class OperationColumns implements PageFile.Columns {
   private int[] lanes() {
     Map<Integer, Integer> lanes = new HashMap<>();
     Queue<Integer> free = new ArrayDeque<>();
-    int[] dealt = new int[invocations.length];
-    int most = 0;
+    int[] assigned = new int[invocations.length];
+    int laneCount = 0;
     int next = 0;
     for (int i = 0; i < history.size() && next < invocations.length; i++) {
       if (i == invocations[next]) {
         Integer lane = lanes.get(history.process(i));
         if (lane == null) {
-          lane = free.isEmpty() ? most++ : free.remove();
+          lane = free.isEmpty() ? laneCount++ : free.remove();
           lanes.put(history.process(i), lane);
         }
-        dealt[next++] = lane;
+        assigned[next++] = lane;
       } else if (history.process(i) >= 0 && history.type(i) == EventType.INFO) {
-        Integer left = lanes.remove(history.process(i));
-        if (left != null) {
-          free.add(left);
+        Integer freedLane = lanes.remove(history.process(i));
+        if (freedLane != null) {
+          free.add(freedLane);
         }
       }
     }
-    return dealt;
+    return assigned;
   }
 }

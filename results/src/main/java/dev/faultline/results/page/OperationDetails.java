@@ -30,7 +30,7 @@ record OperationDetails(int firstRow, List<Row> rows) {
   /** Returns the details of up to {@code maxRows} operations around {@code focusRow}. */
   static OperationDetails around(
       History history, OperationColumns columns, int focusRow, int maxRows) {
-    int count = columns.names().count();
+    int count = columns.stringTables().count();
     int first = Math.clamp(focusRow - maxRows / 2, 0, Math.max(0, count - maxRows));
     return new OperationDetails(
         first,

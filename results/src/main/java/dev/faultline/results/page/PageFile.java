@@ -24,13 +24,14 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * A self-contained HTML page, made of a template, a stylesheet, scripts and data.
  *
- * @param words the fallback text that is shown if scripts are blocked, as on many CI servers
+ * @param fallbackText the fallback text that is shown if scripts are blocked, as on many CI servers
  * @param columns the binary data that the scripts access as {@code columns}, in addition to the
- *     JSON data in {@code story}
+ *     JSON data in {@code model}
  */
-record PageFile(String title, String words, List<String> scripts, Object story, Columns columns) {
+record PageFile(
+    String title, String fallbackText, List<String> scripts, Object model, Columns columns) {
 
-  private static final Pattern GAP = Pattern.compile("@([A-Z]+)@");
+  private static final Pattern PLACEHOLDER = Pattern.compile("@([A-Z]+)@");
 
   private static final int HEAD_BYTES = 1024;
   private static final String POLICY_START =
@@ -48,19 +49,19 @@ record PageFile(String title, String words, List<String> scripts, Object story, 
    * content.
    */
   void write(Path file) throws IOException {
-    Path fresh = file.resolveSibling("." + file.getFileName() + ".tmp");
+    Path temporary = file.resolveSibling("." + file.getFileName() + ".tmp");
     String template = resource("page.html");
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(fresh))) {
-      Matcher gap = GAP.matcher(template);
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(temporary))) {
+      Matcher placeholder = PLACEHOLDER.matcher(template);
       int written = 0;
-      while (gap.find()) {
-        text(template.substring(written, gap.start()), out);
-        fill(gap.group(1), out);
-        written = gap.end();
+      while (placeholder.find()) {
+        writeText(template.substring(written, placeholder.start()), out);
+        fill(placeholder.group(1), out);
+        written = placeholder.end();
       }
-      text(template.substring(written), out);
+      writeText(template.substring(written), out);
     }
-    Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
+    Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
   /** Returns whether {@code file} was written from this template, by any version of Faultline. */
@@ -74,20 +75,21 @@ record PageFile(String title, String words, List<String> scripts, Object story, 
     }
   }
 
-  private void fill(String gap, OutputStream out) throws IOException {
-    switch (gap) {
-      case "TITLE" -> text(MarkupWriter.escaped(title), out);
-      case "WORDS" -> text(MarkupWriter.escaped(words), out);
-      case "STYLE" -> text(resource("page.css"), out);
-      case "HASH" -> text(hash(script()), out);
-      case "SCRIPT" -> text(script(), out);
-      case "STORY" -> packed(json -> json.write(new JsonMapper().writeValueAsBytes(story)), out);
-      case "COLUMNS" -> packed(columns, out);
-      default -> throw new IllegalStateException("page.html has an unknown gap: " + gap);
+  private void fill(String placeholder, OutputStream out) throws IOException {
+    switch (placeholder) {
+      case "TITLE" -> writeText(MarkupWriter.escaped(title), out);
+      case "WORDS" -> writeText(MarkupWriter.escaped(fallbackText), out);
+      case "STYLE" -> writeText(resource("page.css"), out);
+      case "HASH" -> writeText(hash(script()), out);
+      case "SCRIPT" -> writeText(script(), out);
+      case "STORY" ->
+          writeCompressed(json -> json.write(new JsonMapper().writeValueAsBytes(model)), out);
+      case "COLUMNS" -> writeCompressed(columns, out);
+      default -> throw new IllegalStateException("page.html has an unknown gap: " + placeholder);
     }
   }
 
-  private static void text(String text, OutputStream out) throws IOException {
+  private static void writeText(String text, OutputStream out) throws IOException {
     out.write(text.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -95,8 +97,8 @@ record PageFile(String title, String words, List<String> scripts, Object story, 
    * Writes {@code data} gzipped and in Base64, which cannot contain text that would close the
    * enclosing element.
    */
-  private static void packed(Columns data, OutputStream out) throws IOException {
-    OutputStream kept =
+  private static void writeCompressed(Columns data, OutputStream out) throws IOException {
+    OutputStream nonClosing =
         new FilterOutputStream(out) {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
@@ -109,7 +111,8 @@ record PageFile(String title, String words, List<String> scripts, Object story, 
           }
         };
     try (OutputStream zip =
-        new BufferedOutputStream(new GZIPOutputStream(Base64.getEncoder().wrap(kept)), 1 << 16)) {
+        new BufferedOutputStream(
+            new GZIPOutputStream(Base64.getEncoder().wrap(nonClosing)), 1 << 16)) {
       data.writeTo(zip);
     }
   }
@@ -130,6 +133,6 @@ record PageFile(String title, String words, List<String> scripts, Object story, 
   }
 
   private static String resource(String name) {
-    return ResourceText.beside(PageFile.class, name);
+    return ResourceText.read(PageFile.class, name);
   }
 }

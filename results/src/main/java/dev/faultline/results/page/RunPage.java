@@ -17,7 +17,7 @@ import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.VersionTimeline;
-import dev.faultline.results.WallReading;
+import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.explain.ExplanationFiles;
 import dev.faultline.results.text.ScreenStyle;
 import java.io.IOException;
@@ -78,14 +78,14 @@ public final class RunPage {
   public static void write(Path file, FinishedRun run) throws IOException {
     // Without a recorded clock reading, use the run's start time, which is accurate to about 200
     // ms.
-    WallReading clock =
+    WallClockAnchor clock =
         Objects.requireNonNullElseGet(
-            run.summary().clock(), () -> new WallReading(run.summary().started(), 0));
+            run.summary().clock(), () -> new WallClockAnchor(run.summary().started(), 0));
     RunDirectory directory = new RunDirectory(run.directory());
     write(
         file,
         run,
-        run.sentence(),
+        run.headline(),
         run.screen(ScreenStyle.STORED),
         steps(directory.story()),
         Optional.of(new NodeLogs(directory.logs(), clock)));
@@ -115,22 +115,22 @@ public final class RunPage {
     RunSummary summary =
         RunSummary.ofForeignHistory(name, nodes, history, result.verdict(), recheck);
     FinishedRun run = new FinishedRun(summary, history, List.of(result), Path.of(""));
-    String words = result.verdict().word() + "  " + result.summary();
-    write(file, run, result.summary(), words, List.of(), Optional.empty());
+    String fallbackText = result.verdict().word() + "  " + result.summary();
+    write(file, run, result.summary(), fallbackText, List.of(), Optional.empty());
   }
 
   /**
    * Writes a page.
    *
-   * @param words the fallback text that is shown if scripts are blocked
+   * @param fallbackText the fallback text that is shown if scripts are blocked
    * @param logs the nodes' logs; empty for a history that Faultline did not record
    */
   private static void write(
       Path file,
       FinishedRun run,
-      String sentence,
-      String words,
-      List<RunStory.Step> steps,
+      String headline,
+      String fallbackText,
+      List<RunPageData.Step> steps,
       Optional<NodeLogs> logs)
       throws IOException {
     RunSummary summary = run.summary();
@@ -138,11 +138,11 @@ public final class RunPage {
     FaultWindows nemesis = FaultWindows.of(history);
     OperationColumns columns = new OperationColumns(history);
     Violations violations = new Violations(history, columns);
-    List<RunStory.Violation> shown = new ArrayList<>();
-    int found = 0;
+    List<RunPageData.Violation> shown = new ArrayList<>();
+    int violationCount = 0;
     for (CheckResult result : run.results()) {
       if (result.verdict() instanceof Verdict.Invalid) {
-        found += result.violations().size();
+        violationCount += result.violations().size();
         for (Finding finding : result.violations()) {
           if (shown.size() < MAX_VIOLATIONS) {
             shown.add(violations.describe(result, finding));
@@ -154,49 +154,50 @@ public final class RunPage {
         logs.isEmpty()
             ? ExplainedRun.NONE
             : ExplainedRun.read(new ExplanationFiles(new RunDirectory(run.directory())));
-    RunStory story =
-        new RunStory(
+    RunPageData data =
+        new RunPageData(
             summary,
             logs.isEmpty(),
-            sentence,
+            headline,
             run.advice(),
             logs.filter(unused -> history.hasTimes())
-                .map(known -> ChronoUnit.MICROS.between(Instant.EPOCH, known.clock().wallAt(0)))
+                .map(nodeLogs ->
+                    ChronoUnit.MICROS.between(Instant.EPOCH, nodeLogs.clock().wallAt(0)))
                 .orElse(null),
             summary.clock() == null,
             RequestRate.of(history).orElse(null),
             run.results().stream()
                 .map(result ->
-                    new RunStory.Check(
+                    new RunPageData.Check(
                         result.displayName(), result.verdict().word(), result.summary()))
                 .toList(),
             NodeRole.allIn(history),
-            nemesis.windows().stream().map(fault -> RunStory.Fault.of(fault, 0)).toList(),
+            nemesis.windows().stream().map(fault -> RunPageData.Fault.of(fault, 0)).toList(),
             leaders(LeaderTimeline.of(nemesis)),
-            RunStory.Version.allIn(VersionTimeline.of(nemesis)),
-            RunStory.Refusal.allIn(nemesis),
+            RunPageData.Version.allIn(VersionTimeline.of(nemesis)),
+            RunPageData.ToleratedExit.allIn(nemesis),
             nemesis.phases().stream()
                 .filter(phase -> !phase.name().equals("leader") && !phase.name().equals("deposed"))
-                .map(phase -> new RunStory.Moment(phase.name(), phase.timeNanos() / 1_000))
+                .map(phase -> new RunPageData.PhaseStart(phase.name(), phase.timeNanos() / 1_000))
                 .toList(),
             shown,
-            found - shown.size(),
+            violationCount - shown.size(),
             ErrorGroup.allIn(history),
             steps,
             logs.isEmpty() ? NodeLogs.Excerpt.EMPTY : excerpt(logs.get(), run, shown),
-            columns.names(),
+            columns.stringTables(),
             details(run, columns, shown),
             explained.explanation(),
             explained.messages());
     String title = summary.verdict() + " " + summary.name();
-    new PageFile(title, words, SCRIPTS, story, columns).write(file);
+    new PageFile(title, fallbackText, SCRIPTS, data, columns).write(file);
   }
 
   /**
    * Returns the details of the operations around the first violation, or else of the first ones.
    */
   private static OperationDetails details(
-      FinishedRun run, OperationColumns columns, List<RunStory.Violation> violations) {
+      FinishedRun run, OperationColumns columns, List<RunPageData.Violation> violations) {
     Integer focus = violations.isEmpty() ? null : violations.getFirst().last();
     return OperationDetails.around(
         run.history(),
@@ -207,7 +208,7 @@ public final class RunPage {
 
   /** Returns the log lines around the first violation, or else those at the end of the run. */
   private static NodeLogs.Excerpt excerpt(
-      NodeLogs logs, FinishedRun run, List<RunStory.Violation> violations) throws IOException {
+      NodeLogs logs, FinishedRun run, List<RunPageData.Violation> violations) throws IOException {
     History history = run.history();
     Long at = violations.isEmpty() ? null : violations.getFirst().at();
     long endNanos = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
@@ -217,20 +218,20 @@ public final class RunPage {
         run.summary().verdict().equals("VALID") ? MAX_LOG_LINES_IF_VALID : MAX_LOG_LINES);
   }
 
-  private static List<RunStory.Step> steps(Path story) throws IOException {
-    String text = Files.isRegularFile(story) ? Files.readString(story) : "";
+  private static List<RunPageData.Step> steps(Path storyFile) throws IOException {
+    String text = Files.isRegularFile(storyFile) ? Files.readString(storyFile) : "";
     return STEP.matcher(text)
         .results()
-        .map(step -> new RunStory.Step(step.group(1), step.group(2).replaceAll("\\n +", " ")))
+        .map(step -> new RunPageData.Step(step.group(1), step.group(2).replaceAll("\\n +", " ")))
         .toList();
   }
 
-  private static List<RunStory.Lead> leaders(LeaderTimeline leadership) {
+  private static List<RunPageData.LeaderPeriod> leaders(LeaderTimeline leadership) {
     return IntStream.range(0, leadership.terms().size())
         .mapToObj(i -> {
           LeaderTimeline.Term term = leadership.terms().get(i);
           long until = leadership.untilNanos(i);
-          return new RunStory.Lead(
+          return new RunPageData.LeaderPeriod(
               term.node(),
               leadership.isNumbered() ? term.number() : null,
               term.fromNanos() / 1_000,
@@ -243,33 +244,38 @@ public final class RunPage {
   private record Violations(History history, OperationColumns columns) {
 
     /** The maximum number of operations in a violation's diagram. */
-    private static final int MAX_PROOF = 16;
+    private static final int MAX_EVIDENCE_OPERATIONS = 16;
 
     private static final int MAX_LINES = 60;
 
     /** Returns the description of {@code finding}, which belongs to {@code result}. */
-    RunStory.Violation describe(CheckResult result, Finding finding) {
+    RunPageData.Violation describe(CheckResult result, Finding finding) {
       List<Integer> all =
           new FindingEvidence(history).invocations(finding).stream().sorted().toList();
-      Optional<Integer> last = impossible(finding, all);
+      Optional<Integer> impossibleOperation = impossibleInvocation(finding, all);
       List<Integer> proof =
-          Stream.concat(last.stream(), all.stream()).distinct().limit(MAX_PROOF).sorted().toList();
-      Optional<Integer> newest = last.flatMap(read -> missedBy(read, proof));
-      return new RunStory.Violation(
+          Stream.concat(impossibleOperation.stream(), all.stream())
+              .distinct()
+              .limit(MAX_EVIDENCE_OPERATIONS)
+              .sorted()
+              .toList();
+      Optional<Integer> missedWrite =
+          impossibleOperation.flatMap(read -> writeMissedBy(read, proof));
+      return new RunPageData.Violation(
           result.displayName(),
           finding.claim(),
           finding.key(),
           finding.lines().stream().limit(MAX_LINES).toList(),
           proof.stream().map(columns::row).toList(),
           all.size() - proof.size(),
-          last.map(columns::row).orElse(null),
-          newest.map(columns::row).orElse(null),
+          impossibleOperation.map(columns::row).orElse(null),
+          missedWrite.map(columns::row).orElse(null),
           cycles(result, finding),
-          markerMicros(finding, last));
+          markerMicros(finding, impossibleOperation));
     }
 
     /** Returns the index of an operation's completion, or -1 if its outcome is unknown. */
-    private int end(int invocation) {
+    private int completionIndex(int invocation) {
       int end = history.counterpart(invocation);
       return end < 0 || history.type(end) == EventType.INFO ? -1 : end;
     }
@@ -278,19 +284,22 @@ public final class RunPage {
      * Returns the invocation whose result is impossible. If the checker names none, this is the
      * last invocation that has a result.
      */
-    private Optional<Integer> impossible(Finding finding, List<Integer> invocations) {
-      Integer named = finding.impossibleEvent();
-      int event = named == null ? -1 : history.indexOf(named);
+    private Optional<Integer> impossibleInvocation(Finding finding, List<Integer> invocations) {
+      Integer position = finding.impossibleEvent();
+      int event = position == null ? -1 : history.indexOf(position);
       return invocations.stream()
           .filter(i -> event >= 0 && (i == event || history.counterpart(i) == event))
           .findFirst()
-          .or(() -> invocations.stream().filter(i -> end(i) >= 0).max(Comparator.naturalOrder()));
+          .or(() ->
+              invocations.stream()
+                  .filter(i -> completionIndex(i) >= 0)
+                  .max(Comparator.naturalOrder()));
     }
 
     /** Returns when the impossible result arrived, or else the time of the finding's last event. */
     private @Nullable Long markerMicros(Finding finding, Optional<Integer> impossible) {
       return impossible
-          .map(invocation -> Math.max(invocation, end(invocation)))
+          .map(invocation -> Math.max(invocation, completionIndex(invocation)))
           .or(() -> finding.events().stream().map(history::indexOf).max(Comparator.naturalOrder()))
           .filter(event -> event >= 0 && history.hasTimes())
           .map(event -> history.timeNanos(event) / 1_000)
@@ -299,7 +308,7 @@ public final class RunPage {
 
     private static List<String> cycles(CheckResult result, Finding finding) {
       return Diagram.of(result).stream()
-          .filter(diagram -> diagram.shows(finding))
+          .filter(diagram -> diagram.illustrates(finding))
           .map(diagram ->
               Base64.getEncoder().encodeToString(diagram.svg().getBytes(StandardCharsets.UTF_8)))
           .limit(1)
@@ -311,26 +320,26 @@ public final class RunPage {
      * most common kind: a register was overwritten, and a read that began after that write had
      * completed returned an older value.
      */
-    private Optional<Integer> missedBy(int read, List<Integer> proof) {
+    private Optional<Integer> writeMissedBy(int read, List<Integer> proof) {
       if (!isOk(read) || !history.f(read).equals("read")) {
         return Optional.empty();
       }
-      Json seen = history.value(history.counterpart(read));
+      Json valueRead = history.value(history.counterpart(read));
       Optional<Integer> source =
-          proof.stream().filter(i -> isWrite(i) && written(i).equals(seen)).findFirst();
-      Optional<Integer> newest =
+          proof.stream().filter(i -> isWrite(i) && writtenValue(i).equals(valueRead)).findFirst();
+      Optional<Integer> missedWrite =
           proof.stream()
               .filter(i -> isWrite(i) && isOk(i) && history.counterpart(i) < read)
-              .filter(i -> !written(i).equals(seen))
+              .filter(i -> !writtenValue(i).equals(valueRead))
               .reduce((a, b) -> history.counterpart(a) > history.counterpart(b) ? a : b);
       // Writes that overlap may take effect in either order.
-      boolean older =
+      boolean isStale =
           source.isEmpty()
-              ? seen instanceof Json.Null
-              : newest.isPresent()
+              ? valueRead instanceof Json.Null
+              : missedWrite.isPresent()
                   && history.counterpart(source.get()) >= 0
-                  && history.counterpart(source.get()) < newest.get();
-      return older ? newest : Optional.empty();
+                  && history.counterpart(source.get()) < missedWrite.get();
+      return isStale ? missedWrite : Optional.empty();
     }
 
     private boolean isOk(int invocation) {
@@ -342,7 +351,7 @@ public final class RunPage {
       return history.f(invocation).equals("write") || history.f(invocation).equals("cas");
     }
 
-    private Json written(int invocation) {
+    private Json writtenValue(int invocation) {
       Json value = history.value(invocation);
       return history.f(invocation).equals("cas")
               && value instanceof Json.Array(List<Json> pair)

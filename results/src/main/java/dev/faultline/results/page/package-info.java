@@ -4,7 +4,7 @@
  *
  * <p>A {@link dev.faultline.results.page.PageFile} combines a template, a stylesheet and scripts,
  * which are resources of this package, with the data that the scripts render. Java determines the
- * content, as records such as {@link dev.faultline.results.page.RunStory}, and the scripts
+ * content, as records such as {@link dev.faultline.results.page.RunPageData}, and the scripts
  * determine the layout. Operations are stored as compressed columns ({@link
  * dev.faultline.results.page.OperationColumns}), so that a page with a million of them opens
  * quickly.

@@ -20,51 +20,51 @@ public class MarkupWriter {
   private static final Pattern ILLEGAL =
       Pattern.compile("[^\\t\\n\\r\\x{20}-\\x{D7FF}\\x{E000}-\\x{FFFD}\\x{10000}-\\x{10FFFF}]");
 
-  private final StringBuilder written = new StringBuilder();
-  private final Deque<String> open = new ArrayDeque<>();
+  private final StringBuilder output = new StringBuilder();
+  private final Deque<String> openElements = new ArrayDeque<>();
 
   /**
    * The pending terminator of the current start tag while attributes can still be added; otherwise
    * empty.
    */
-  private String endOfTag = "";
+  private String pendingTagEnd = "";
 
   /** Begins a document with {@code prologue}, such as {@code <!doctype html>}. */
   public MarkupWriter(String prologue) {
-    written.append(prologue).append("\n");
+    output.append(prologue).append("\n");
   }
 
   /** Opens an element. */
   public final MarkupWriter open(String element, Object... attributes) {
-    open.push(element);
+    openElements.push(element);
     return tag(element, ">", attributes);
   }
 
   /** Writes a self-closing element, such as {@code meta} or an SVG shape. */
-  public final MarkupWriter empty(String element, Object... attributes) {
+  public final MarkupWriter emptyElement(String element, Object... attributes) {
     return tag(element, "/>", attributes);
   }
 
   private MarkupWriter tag(String element, String end, Object... attributes) {
-    endTag().append("<").append(element);
-    endOfTag = end;
+    finishStartTag().append("<").append(element);
+    pendingTagEnd = end;
     return attributes(attributes);
   }
 
-  private StringBuilder endTag() {
-    written.append(endOfTag);
-    endOfTag = "";
-    return written;
+  private StringBuilder finishStartTag() {
+    output.append(pendingTagEnd);
+    pendingTagEnd = "";
+    return output;
   }
 
   /** Closes the innermost open element. */
   public final MarkupWriter close() {
-    endTag().append("</").append(open.pop()).append(">");
+    finishStartTag().append("</").append(openElements.pop()).append(">");
     return this;
   }
 
   public final MarkupWriter text(String text) {
-    endTag().append(escaped(text).replace("&quot;", "\""));
+    finishStartTag().append(escaped(text).replace("&quot;", "\""));
     return this;
   }
 
@@ -74,8 +74,8 @@ public class MarkupWriter {
   }
 
   /** Writes a link. */
-  public final MarkupWriter link(String text, String address) {
-    return leaf("a", text, "href", address);
+  public final MarkupWriter link(String text, String url) {
+    return leaf("a", text, "href", url);
   }
 
   /**
@@ -88,17 +88,17 @@ public class MarkupWriter {
           attributes[i + 1] instanceof Double number
               ? String.format(Locale.ROOT, "%.1f", number)
               : attributes[i + 1].toString();
-      written.append(" %s=\"%s\"".formatted(attributes[i], escaped(value)));
+      output.append(" %s=\"%s\"".formatted(attributes[i], escaped(value)));
     }
     return this;
   }
 
   /** Closes every open element, and returns the document. */
   public final String document() {
-    while (!open.isEmpty()) {
+    while (!openElements.isEmpty()) {
       close();
     }
-    return endTag() + "\n";
+    return finishStartTag() + "\n";
   }
 
   /** Escapes {@code text} for use as element content or an attribute value. */
@@ -113,7 +113,7 @@ public class MarkupWriter {
   }
 
   /** Percent-encodes {@code text} for use in a URL, preserving slashes. */
-  public static String address(String text) {
+  public static String urlEncode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
   }
 }

@@ -1,6 +1,6 @@
 package dev.faultline.results.text;
 
-import dev.faultline.checkers.Counted;
+import dev.faultline.checkers.Plurals;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +19,7 @@ public final class NumberText {
 
   /** Formats a count with its noun, in singular or plural: {@code 1 kill}, {@code 3 kills}. */
   public static String count(long number, String noun) {
-    return Counted.of(number, noun);
+    return Plurals.of(number, noun);
   }
 
   /** Formats {@code number} with one decimal place if it is below 10, and otherwise with none. */

@@ -12,10 +12,10 @@ public final class ResourceText {
 
   /**
    * Returns the content of the UTF-8 resource {@code name}, resolved relative to the class {@code
-   * neighbour}.
+   * anchor}.
    */
-  public static String beside(Class<?> neighbour, String name) {
-    try (InputStream in = neighbour.getResourceAsStream(name)) {
+  public static String read(Class<?> anchor, String name) {
+    try (InputStream in = anchor.getResourceAsStream(name)) {
       return new String(Objects.requireNonNull(in, name).readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new IllegalStateException(name + " cannot be read", e);

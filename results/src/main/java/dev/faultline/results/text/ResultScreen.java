@@ -15,15 +15,18 @@ public final class ResultScreen {
   private static final int MAX_REPEATED_LINES = 8;
 
   private final ScreenStyle style;
-  private final List<String> verdict;
+  private final List<String> verdictLines;
   private final List<String> lines = new ArrayList<>();
 
   /** Starts a screen with a verdict word, such as {@code INVALID}, and its explanation. */
-  public ResultScreen(ScreenStyle style, String word, String headline) {
+  public ResultScreen(ScreenStyle style, String verdictLabel, String headline) {
     this.style = style;
-    this.verdict = new ArrayList<>(style.wrap(String.format("%-8s ", word), headline));
-    verdict.set(0, style.paint(word) + verdict.getFirst().substring(word.length()));
-    lines.addAll(verdict);
+    this.verdictLines = new ArrayList<>(style.wrap(String.format("%-8s ", verdictLabel), headline));
+    verdictLines.set(
+        0,
+        style.colourVerdicts(verdictLabel)
+            + verdictLines.getFirst().substring(verdictLabel.length()));
+    lines.addAll(verdictLines);
   }
 
   /** Returns {@code label} indented and padded so that the text after all labels lines up. */
@@ -44,8 +47,8 @@ public final class ResultScreen {
   }
 
   /** Adds lines that are already laid out. */
-  public void lines(List<String> more) {
-    lines.addAll(more);
+  public void lines(List<String> extraLines) {
+    lines.addAll(extraLines);
   }
 
   /** Returns the whole screen, with {@code path} on its last line. */
@@ -54,8 +57,8 @@ public final class ResultScreen {
     List<String> all = new ArrayList<>(lines);
     if (lines.stream().mapToInt(this::rows).sum() + rows(last) > style.height()) {
       all.add("");
-      all.addAll(verdict.stream().limit(MAX_REPEATED_LINES).toList());
-      if (verdict.size() > MAX_REPEATED_LINES) {
+      all.addAll(verdictLines.stream().limit(MAX_REPEATED_LINES).toList());
+      if (verdictLines.size() > MAX_REPEATED_LINES) {
         all.add("         … (continued above)");
       }
     }
@@ -66,7 +69,7 @@ public final class ResultScreen {
   /** Returns how many rows {@code line} occupies after the terminal has wrapped it. */
   private int rows(String line) {
     return line.lines()
-        .mapToInt(part -> Math.max(0, ScreenText.columns(part) - 1) / style.width())
+        .mapToInt(part -> Math.max(0, ScreenText.displayWidth(part) - 1) / style.width())
         .map(extra -> extra + 1)
         .reduce(Integer::sum)
         .orElse(1);

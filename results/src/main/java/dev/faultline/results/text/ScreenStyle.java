@@ -22,7 +22,7 @@ public record ScreenStyle(int width, int height, boolean colour) {
   /** The minimum width at which tables are readable. A narrower terminal wraps the lines itself. */
   private static final int MIN_WIDTH = 40;
 
-  private static final Pattern WORD =
+  private static final Pattern VERDICT_PATTERN =
       Pattern.compile(
           "\\b(VALID|INVALID|UNKNOWN|UNFINISHED|LIMIT MISSED|NOT READY|NOT STARTED)\\b");
   private static final String RESET = "\u001b[0m";
@@ -37,11 +37,11 @@ public record ScreenStyle(int width, int height, boolean colour) {
   }
 
   /**
-   * Wraps {@code text} after the prefix {@code lead} to this style's width; see {@link
+   * Wraps {@code text} after the prefix {@code prefix} to this style's width; see {@link
    * ScreenText#wrap(String, String)}.
    */
-  public List<String> wrap(String lead, String text) {
-    return ScreenText.wrap(lead, text, width);
+  public List<String> wrap(String prefix, String text) {
+    return ScreenText.wrap(prefix, text, width);
   }
 
   /** Breaks {@code line} to fit this style's width, preserving its internal spacing. */
@@ -50,14 +50,16 @@ public record ScreenStyle(int width, int height, boolean colour) {
   }
 
   /** Returns {@code text} with its verdict words coloured, if colour is enabled. */
-  public String paint(String text) {
+  public String colourVerdicts(String text) {
     return colour
-        ? WORD.matcher(text).replaceAll(word -> code(word.group()) + word.group() + RESET)
+        ? VERDICT_PATTERN
+            .matcher(text)
+            .replaceAll(verdict -> ansiCode(verdict.group()) + verdict.group() + RESET)
         : text;
   }
 
-  private static String code(String word) {
-    return switch (word) {
+  private static String ansiCode(String verdict) {
+    return switch (verdict) {
       case "VALID" -> "\u001b[1;32m";
       case "INVALID" -> "\u001b[1;31m";
       default -> "\u001b[1;33m";

@@ -13,16 +13,16 @@ public final class ScreenText {
   /** The line width of text that is stored in files. Terminal output uses the terminal's width. */
   public static final int WIDTH = 100;
 
-  private static final Pattern WORDS = Pattern.compile("\\s+");
+  private static final Pattern WHITESPACE = Pattern.compile("\\s+");
 
-  /** The non-breaking space. {@link #WORDS} does not treat it as whitespace. */
-  private static final char NO_BREAK = '\u00a0';
+  /** The non-breaking space. {@link #WHITESPACE} does not treat it as whitespace. */
+  private static final char NO_BREAK_SPACE = '\u00a0';
 
   /** The indentation of continuation lines. */
-  private static final String BENEATH = "        ";
+  private static final String CONTINUATION_INDENT = "        ";
 
   /** The first combining mark. All characters below it are one column wide. */
-  private static final int FIRST_MARK = 0x300;
+  private static final int FIRST_COMBINING_MARK = 0x300;
 
   private static final Pattern WIDE =
       Pattern.compile(
@@ -45,61 +45,61 @@ public final class ScreenText {
         .replaceAll(list -> list.group(1) + "… " + list.group(2).split(",").length + " more");
   }
 
-  /** Joins {@code words} as an English list: {@code kill, pause and slow}. */
-  public static String listed(List<String> words) {
-    int last = words.size() - 1;
+  /** Joins {@code items} as an English list: {@code kill, pause and slow}. */
+  public static String joinWithAnd(List<String> items) {
+    int last = items.size() - 1;
     return last < 1
-        ? String.join("", words)
-        : String.join(", ", words.subList(0, last)) + " and " + words.get(last);
+        ? String.join("", items)
+        : String.join(", ", items.subList(0, last)) + " and " + items.get(last);
   }
 
   /**
    * Replaces spaces with non-breaking ones, so that {@link #wrap} keeps {@code text} on one line.
    */
-  public static String unbroken(String text) {
-    return text.replace(' ', NO_BREAK);
+  public static String nonBreaking(String text) {
+    return text.replace(' ', NO_BREAK_SPACE);
   }
 
-  /** Reverses {@link #unbroken}, replacing non-breaking spaces with ordinary ones. */
-  public static String plain(String text) {
-    return text.replace(NO_BREAK, ' ');
+  /** Reverses {@link #nonBreaking}, replacing non-breaking spaces with ordinary ones. */
+  public static String withPlainSpaces(String text) {
+    return text.replace(NO_BREAK_SPACE, ' ');
   }
 
   /**
-   * Wraps {@code text} to {@code width} columns. The first line starts with {@code lead}, and the
+   * Wraps {@code text} to {@code width} columns. The first line starts with {@code prefix}, and the
    * others are indented by its length. A word that is longer than a line is not split.
    */
-  public static List<String> wrap(String lead, String text, int width) {
-    return lines(lead, text, width, false);
+  public static List<String> wrap(String prefix, String text, int width) {
+    return lines(prefix, text, width, false);
   }
 
-  /** Wraps {@code text} after the prefix {@code lead}, at the width used for files. */
-  public static List<String> wrap(String lead, String text) {
-    return wrap(lead, text, WIDTH);
+  /** Wraps {@code text} after the prefix {@code prefix}, at the width used for files. */
+  public static List<String> wrap(String prefix, String text) {
+    return wrap(prefix, text, WIDTH);
   }
 
   /** Wraps {@code text} to {@code width} characters, splitting words that are too long. */
-  static List<String> cut(String text, int width) {
+  static List<String> hardWrap(String text, int width) {
     return lines("", text, width, true);
   }
 
-  private static List<String> lines(String lead, String text, int width, boolean cutsWords) {
+  private static List<String> lines(String prefix, String text, int width, boolean splitsWords) {
     List<String> lines = new ArrayList<>();
-    String margin = " ".repeat(lead.length());
-    StringBuilder line = new StringBuilder(lead);
+    String margin = " ".repeat(prefix.length());
+    StringBuilder line = new StringBuilder(prefix);
     boolean empty = true;
-    for (String word : words(text, width - lead.length())) {
-      String rest = plain(word);
-      if (!empty && columns(line.toString()) + 1 + columns(rest) > width) {
+    for (String word : words(text, width - prefix.length())) {
+      String rest = withPlainSpaces(word);
+      if (!empty && displayWidth(line.toString()) + 1 + displayWidth(rest) > width) {
         lines.add(line.toString());
         line = new StringBuilder(margin);
         empty = true;
       }
       line.append(empty ? "" : " ");
-      while (cutsWords && line.length() + rest.length() > width) {
-        int room = width - line.length();
-        lines.add(line + rest.substring(0, room));
-        rest = rest.substring(room);
+      while (splitsWords && line.length() + rest.length() > width) {
+        int availableWidth = width - line.length();
+        lines.add(line + rest.substring(0, availableWidth));
+        rest = rest.substring(availableWidth);
         line = new StringBuilder(margin);
       }
       line.append(rest);
@@ -111,13 +111,15 @@ public final class ScreenText {
 
   /**
    * Splits {@code text} into words. Words joined by non-breaking spaces stay together if they fit
-   * in {@code room} columns.
+   * in {@code availableWidth} columns.
    */
-  private static List<String> words(String text, int room) {
-    return WORDS
+  private static List<String> words(String text, int availableWidth) {
+    return WHITESPACE
         .splitAsStream(text.strip())
-        .flatMap(
-            word -> columns(word) > room ? Arrays.stream(plain(word).split(" ")) : Stream.of(word))
+        .flatMap(word ->
+            displayWidth(word) > availableWidth
+                ? Arrays.stream(withPlainSpaces(word).split(" "))
+                : Stream.of(word))
         .toList();
   }
 
@@ -128,13 +130,13 @@ public final class ScreenText {
   public static List<String> fold(String line, int width) {
     List<String> lines = new ArrayList<>();
     String rest = line;
-    while (columns(rest) > width) {
-      int end = lastBlank(rest, width);
+    while (displayWidth(rest) > width) {
+      int end = breakIndex(rest, width);
       if (end < 0) {
         break;
       }
       lines.add(rest.substring(0, end).stripTrailing());
-      rest = BENEATH + rest.substring(end).strip();
+      rest = CONTINUATION_INDENT + rest.substring(end).strip();
     }
     lines.add(rest);
     return lines;
@@ -144,9 +146,9 @@ public final class ScreenText {
    * Returns the index of the space at which to break {@code line}, or a negative value if it is a
    * single word.
    */
-  private static int lastBlank(String line, int width) {
+  private static int breakIndex(String line, int width) {
     int margin = line.length() - line.stripLeading().length();
-    int end = line.lastIndexOf(' ', fitting(line, width).length());
+    int end = line.lastIndexOf(' ', truncate(line, width).length());
     return end > margin ? end : line.indexOf(' ', Math.max(margin, end + 1));
   }
 
@@ -157,20 +159,20 @@ public final class ScreenText {
     if (remark.isEmpty()) {
       return fold(line, width);
     }
-    if (columns(line) + 3 + columns(remark) <= width) {
-      return List.of(line + "   " + plain(remark));
+    if (displayWidth(line) + 3 + displayWidth(remark) <= width) {
+      return List.of(line + "   " + withPlainSpaces(remark));
     }
     List<String> lines = new ArrayList<>(fold(line, width));
-    lines.addAll(wrap(BENEATH, remark, width));
+    lines.addAll(wrap(CONTINUATION_INDENT, remark, width));
     return lines;
   }
 
   /** Returns the longest prefix of {@code text} that fits into {@code width} columns. */
-  public static String fitting(String text, int width) {
+  public static String truncate(String text, int width) {
     int used = 0;
     for (int i = 0; i < text.length(); ) {
       int character = text.codePointAt(i);
-      used += columns(character);
+      used += displayWidth(character);
       if (used > width) {
         return text.substring(0, i);
       }
@@ -180,16 +182,16 @@ public final class ScreenText {
   }
 
   /** Returns the display width of {@code text} in terminal columns. */
-  public static int columns(String text) {
-    return text.codePoints().map(ScreenText::columns).sum();
+  public static int displayWidth(String text) {
+    return text.codePoints().map(ScreenText::displayWidth).sum();
   }
 
   /**
    * Returns a character's display width: 0 for combining marks and format characters, 2 for East
    * Asian wide characters and emoji, and otherwise 1.
    */
-  private static int columns(int character) {
-    if (character < FIRST_MARK) {
+  private static int displayWidth(int character) {
+    if (character < FIRST_COMBINING_MARK) {
       return 1;
     }
     return switch (Character.getType(character)) {
@@ -214,7 +216,7 @@ public final class ScreenText {
         continue;
       }
       boolean numeric = cells.stream().allMatch(cell -> cell.matches("[-\\d.]+( s)?|\\?|null|"));
-      String gap = isBesideDash(rows.getFirst(), column) ? " " : "  ";
+      String gap = isNextToDash(rows.getFirst(), column) ? " " : "  ";
       for (int row = 0; row < cells.size(); row++) {
         String cell = cells.get(row);
         String padding = " ".repeat(width - cell.length());
@@ -228,7 +230,7 @@ public final class ScreenText {
    * Reports whether {@code column} or the next one is a range dash, which gets narrower gaps on
    * both sides.
    */
-  private static boolean isBesideDash(List<String> row, int column) {
+  private static boolean isNextToDash(List<String> row, int column) {
     return IntStream.of(column, column + 1).anyMatch(i -> i < row.size() && row.get(i).equals("–"));
   }
 }

@@ -13,7 +13,7 @@ public final class ShellCommand {
   /** The system property in which the launcher records how it was invoked. */
   private static final String LAUNCHER = "faultline.launcher";
 
-  private static final String HARMLESS = "[A-Za-z0-9@%_+=:,./-]+";
+  private static final String SAFE_UNQUOTED = "[A-Za-z0-9@%_+=:,./-]+";
 
   private ShellCommand() {}
 
@@ -22,7 +22,7 @@ public final class ShellCommand {
    * same way as this process was invoked: by a name on the PATH, or by the launcher's path.
    */
   public static String of(List<String> arguments) {
-    return quoted(System.getProperty(LAUNCHER, CHECKOUT_LAUNCHER)) + " " + words(arguments);
+    return quoted(System.getProperty(LAUNCHER, CHECKOUT_LAUNCHER)) + " " + joinQuoted(arguments);
   }
 
   /**
@@ -30,11 +30,11 @@ public final class ShellCommand {
    * others.
    */
   public static String ofCheckout(List<String> arguments) {
-    return CHECKOUT_LAUNCHER + " " + words(arguments);
+    return CHECKOUT_LAUNCHER + " " + joinQuoted(arguments);
   }
 
   /** Joins the words of any command, quoted where necessary. */
-  public static String words(List<String> arguments) {
+  public static String joinQuoted(List<String> arguments) {
     return arguments.stream().map(ShellCommand::quoted).collect(Collectors.joining(" "));
   }
 
@@ -42,15 +42,15 @@ public final class ShellCommand {
    * Returns {@code path} relative to the working directory if it lies below it, and otherwise
    * unchanged. A relative path also works in another checkout or on another machine.
    */
-  public static String portable(Path path) {
-    Path here = Path.of("").toAbsolutePath().normalize();
-    Path there = path.toAbsolutePath().normalize();
-    return there.startsWith(here) && !there.equals(here)
-        ? here.relativize(there).toString()
+  public static String portablePath(Path path) {
+    Path workingDirectory = Path.of("").toAbsolutePath().normalize();
+    Path absolute = path.toAbsolutePath().normalize();
+    return absolute.startsWith(workingDirectory) && !absolute.equals(workingDirectory)
+        ? workingDirectory.relativize(absolute).toString()
         : path.toString();
   }
 
   private static String quoted(String argument) {
-    return argument.matches(HARMLESS) ? argument : "'" + argument.replace("'", "'\\''") + "'";
+    return argument.matches(SAFE_UNQUOTED) ? argument : "'" + argument.replace("'", "'\\''") + "'";
   }
 }

@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
  * Standard output or standard error of a command, with {@linkplain ControlCharacters control
  * characters} escaped.
  *
- * <p>Only Faultline's own escape sequences pass: verdict words as {@link ScreenStyle#paint} colours
- * them, and the sequence that erases live progress when {@link #print(String)} receives it alone.
+ * <p>Only Faultline's own escape sequences pass: verdict words as {@link
+ * ScreenStyle#colourVerdicts} colours them, and the sequence that erases live progress when {@link
+ * #print(String)} receives it alone.
  */
 public final class TerminalWriter extends PrintWriter {
 
@@ -60,7 +61,7 @@ public final class TerminalWriter extends PrintWriter {
   @Override
   public void print(String text) {
     if (ERASE_ROWS.matcher(String.valueOf(text)).matches()) {
-      pass(text);
+      writeUnescaped(text);
     } else {
       super.print(text);
     }
@@ -88,22 +89,22 @@ public final class TerminalWriter extends PrintWriter {
   }
 
   @Override
-  public void write(String whole, int offset, int length) {
-    String text = whole.substring(offset, offset + length);
+  public void write(String source, int offset, int length) {
+    String text = source.substring(offset, offset + length);
     StringBuilder safe = new StringBuilder();
-    int done = 0;
+    int position = 0;
     Matcher word = COLOURED_WORD.matcher(text);
     while (word.find()) {
-      if (word.group().equals(style.paint(word.group(1)))) {
-        safe.append(ControlCharacters.escape(text.substring(done, word.start())));
+      if (word.group().equals(style.colourVerdicts(word.group(1)))) {
+        safe.append(ControlCharacters.escape(text.substring(position, word.start())));
         safe.append(word.group());
-        done = word.end();
+        position = word.end();
       }
     }
-    pass(safe.append(ControlCharacters.escape(text.substring(done))).toString());
+    writeUnescaped(safe.append(ControlCharacters.escape(text.substring(position))).toString());
   }
 
-  private void pass(String text) {
+  private void writeUnescaped(String text) {
     super.write(text, 0, text.length());
   }
 }

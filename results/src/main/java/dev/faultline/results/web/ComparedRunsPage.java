@@ -29,16 +29,16 @@ final class ComparedRunsPage {
       page.leaf("p", "Select at least two runs in the list of all runs.");
       return page.document();
     }
-    page.remark("Rows in which the runs differ are bold.");
+    page.note("Rows in which the runs differ are bold.");
     page.open("div", "class", "wide").open("table", "class", "compared");
     page.open("tr").leaf("th", "");
     for (Entry run : runs) {
       String name = run.path().substring(run.path().lastIndexOf('/') + 1);
-      String address = "/files/" + MarkupWriter.address(run.path()) + "/report.html";
+      String address = "/files/" + MarkupWriter.urlEncode(run.path()) + "/report.html";
       page.open("th").link(name, address).close();
     }
     page.close();
-    figures();
+    addRows();
     return page.document();
   }
 
@@ -53,7 +53,7 @@ final class ComparedRunsPage {
     page.close();
   }
 
-  private void figures() {
+  private void addRows() {
     row("verdict", RunSummary::verdict);
     row("reason", run -> run.reason() == null ? "" : run.reason());
     row("system", RunSummary::describeSystem);

@@ -21,37 +21,37 @@ final class IndexPage {
   private static final int PER_PAGE = 100;
 
   private final Content content;
-  private final String words;
+  private final String searchText;
   private final String verdict;
-  private final int number;
+  private final int pageNumber;
   private final HtmlPage page = new HtmlPage("Results");
 
   IndexPage(Content content, Query query) {
     this.content = content;
-    this.words = query.one("q");
-    this.verdict = query.one("verdict");
-    this.number =
-        query.one("page").matches("\\d{1,6}")
-            ? Math.max(1, Integer.parseInt(query.one("page")))
+    this.searchText = query.first("q");
+    this.verdict = query.first("verdict");
+    this.pageNumber =
+        query.first("page").matches("\\d{1,6}")
+            ? Math.max(1, Integer.parseInt(query.first("page")))
             : 1;
   }
 
   String render() {
-    List<Entry> found = content.runs().stream().filter(this::isWanted).toList();
+    List<Entry> found = content.runs().stream().filter(this::matchesFilter).toList();
     page.leaf("h1", "Results");
     overviews("Campaigns", content.campaigns(), "campaign.html");
     overviews("Comparisons", content.comparisons(), "compare.html");
     page.open("section").leaf("h2", "Runs");
-    filter(found.size());
+    filterForm(found.size());
     if (found.isEmpty()) {
-      page.remark("No run matches.");
+      page.note("No run matches.");
     } else {
       table(found);
-      pages(found.size());
+      pagination(found.size());
     }
     if (content.unreadable() > 0) {
       String analyze = ShellCommand.of(List.of("analyze", "DIRECTORY"));
-      page.remark(
+      page.note(
           NumberText.count(content.unreadable(), "run")
               + " without a summary: still running, killed, or written by another version of"
               + " Faultline. Use '%s' to check a recorded history.".formatted(analyze));
@@ -59,13 +59,14 @@ final class IndexPage {
     return page.close().document();
   }
 
-  private boolean isWanted(Entry run) {
-    String text = (run.path() + " " + text(run.summary())).toLowerCase(Locale.ROOT);
+  private boolean matchesFilter(Entry run) {
+    String text = (run.path() + " " + searchableText(run.summary())).toLowerCase(Locale.ROOT);
     return (verdict.isEmpty() || run.summary().verdict().equals(verdict))
-        && Arrays.stream(words.toLowerCase(Locale.ROOT).split("\\s+")).allMatch(text::contains);
+        && Arrays.stream(searchText.toLowerCase(Locale.ROOT).split("\\s+"))
+            .allMatch(text::contains);
   }
 
-  private static String text(RunSummary run) {
+  private static String searchableText(RunSummary run) {
     return String.join(
         " ",
         run.name(),
@@ -88,24 +89,24 @@ final class IndexPage {
       page.close().open("td");
       page.link(
           overview.path().substring(overview.path().lastIndexOf('/') + 1),
-          "/files/" + MarkupWriter.address(overview.path()) + "/" + file);
-      page.close().leaf("td", overview.sentence()).close();
+          "/files/" + MarkupWriter.urlEncode(overview.path()) + "/" + file);
+      page.close().leaf("td", overview.headline()).close();
     }
     page.close().close().close();
   }
 
-  private void filter(int found) {
+  private void filterForm(int found) {
     page.open("form", "class", "filter", "action", "/");
     page.open("label").text("Search ");
-    page.empty("input", "name", "q", "value", words, "type", "search");
+    page.emptyElement("input", "name", "q", "value", searchText, "type", "search");
     page.attributes("placeholder", "system, workload, fault, seed, reason");
     page.close().open("label").text("Verdict ").open("select", "name", "verdict");
-    for (String word : List.of("", "INVALID", "UNKNOWN", "VALID")) {
-      page.open("option", "value", word);
-      if (word.equals(verdict)) {
+    for (String option : List.of("", "INVALID", "UNKNOWN", "VALID")) {
+      page.open("option", "value", option);
+      if (option.equals(verdict)) {
         page.attributes("selected", "selected");
       }
-      page.text(word.isEmpty() ? "any" : word).close();
+      page.text(option.isEmpty() ? "any" : option).close();
     }
     page.close().close().leaf("button", "Filter");
     String all = NumberText.count(content.runs().size(), "run");
@@ -115,7 +116,7 @@ final class IndexPage {
   }
 
   private void table(List<Entry> found) {
-    int from = Math.min(found.size(), (number - 1) * PER_PAGE);
+    int from = Math.min(found.size(), (pageNumber - 1) * PER_PAGE);
     page.open("form", "action", "/compare").open("div", "class", "wide").open("table");
     page.open("tr");
     for (String head :
@@ -130,25 +131,26 @@ final class IndexPage {
   private void row(Entry entry) {
     RunSummary run = entry.summary();
     page.open("tr").open("td");
-    page.empty("input", "type", "checkbox", "name", "run", "value", entry.path());
+    page.emptyElement("input", "type", "checkbox", "name", "run", "value", entry.path());
     page.attributes("aria-label", "compare " + entry.path());
     page.close().open("td");
     page.verdict(run.verdict());
     page.close().open("td");
-    String address = MarkupWriter.address(entry.path());
+    String address = MarkupWriter.urlEncode(entry.path());
     page.link(run.name(), "/files/" + address + "/report.html");
-    String second = run.started().toString().replaceAll("\\..*|Z$", "").replace('T', ' ');
-    page.leaf("small", second + ", seed " + run.seed());
-    int runs = entry.path().lastIndexOf("/runs/");
-    if (runs > 0) {
-      page.leaf("small", "part of " + entry.path().substring(0, runs));
+    String startTime = run.started().toString().replaceAll("\\..*|Z$", "").replace('T', ' ');
+    page.leaf("small", startTime + ", seed " + run.seed());
+    int runsIndex = entry.path().lastIndexOf("/runs/");
+    if (runsIndex > 0) {
+      page.leaf("small", "part of " + entry.path().substring(0, runsIndex));
     }
     if (run.reason() != null) {
       page.leaf("small", run.reason(), "class", "reason", "title", run.reason());
     }
     page.close();
-    String broken = run.deviation() == null ? "" : ", with injected bug " + run.deviation();
-    page.leaf("td", run.describeSystem() + broken);
+    String deviationSuffix =
+        run.deviation() == null ? "" : ", with injected bug " + run.deviation();
+    page.leaf("td", run.describeSystem() + deviationSuffix);
     page.leaf("td", run.faults().isEmpty() ? "none" : String.join(", ", run.faults()));
     page.leaf("td", NumberText.count(run.operations().total()));
     Long recovery = run.recoveryNanos();
@@ -157,19 +159,19 @@ final class IndexPage {
     page.link("zip", "/archive/" + address + ".zip").close().close();
   }
 
-  private void pages(int found) {
+  private void pagination(int found) {
     page.open("p", "class", "facts");
-    if (number > 1) {
-      page.open("span").link("Newer", address(number - 1)).close();
+    if (pageNumber > 1) {
+      page.open("span").link("Newer", pageUrl(pageNumber - 1)).close();
     }
-    if (number * PER_PAGE < found) {
-      page.open("span").link("Older", address(number + 1)).close();
+    if (pageNumber * PER_PAGE < found) {
+      page.open("span").link("Older", pageUrl(pageNumber + 1)).close();
     }
     page.close();
   }
 
-  private String address(int other) {
+  private String pageUrl(int targetPage) {
     return "/?q=%s&verdict=%s&page=%s"
-        .formatted(MarkupWriter.address(words), MarkupWriter.address(verdict), other);
+        .formatted(MarkupWriter.urlEncode(searchText), MarkupWriter.urlEncode(verdict), targetPage);
   }
 }

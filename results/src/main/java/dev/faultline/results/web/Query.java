@@ -14,11 +14,11 @@ record Query(Map<String, List<String>> values) {
   static Query of(@Nullable String raw) {
     Map<String, List<String>> values = new LinkedHashMap<>();
     for (String pair : raw == null ? new String[0] : raw.split("&")) {
-      int equals = pair.indexOf('=');
-      if (equals > 0) {
+      int equalsIndex = pair.indexOf('=');
+      if (equalsIndex > 0) {
         values
-            .computeIfAbsent(decoded(pair.substring(0, equals)), unused -> new ArrayList<>())
-            .add(decoded(pair.substring(equals + 1)));
+            .computeIfAbsent(decoded(pair.substring(0, equalsIndex)), unused -> new ArrayList<>())
+            .add(decoded(pair.substring(equalsIndex + 1)));
       }
     }
     return new Query(values);
@@ -36,7 +36,7 @@ record Query(Map<String, List<String>> values) {
     return values.getOrDefault(name, List.of());
   }
 
-  String one(String name) {
+  String first(String name) {
     return all(name).stream().findFirst().orElse("").strip();
   }
 }

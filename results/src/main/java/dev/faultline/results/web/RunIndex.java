@@ -6,7 +6,7 @@ import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignText;
 import dev.faultline.results.compare.ComparisonReport;
 import dev.faultline.results.compare.SystemComparison;
@@ -39,10 +39,10 @@ final class RunIndex {
   private final Path root;
 
   /** Guarded by this. */
-  private final Map<Path, Read> read = new HashMap<>();
+  private final Map<Path, CachedSummary> summaryCache = new HashMap<>();
 
   /** Guarded by this. */
-  private final Map<Path, ReadOverview> readOverviews = new HashMap<>();
+  private final Map<Path, CachedOverview> overviewCache = new HashMap<>();
 
   /**
    * A run.
@@ -56,7 +56,7 @@ final class RunIndex {
    *
    * @param path its directory, relative to the root, with forward slashes
    */
-  record Overview(String path, String verdict, String sentence) {}
+  record Overview(String path, String verdict, String headline) {}
 
   /**
    * The result of scanning the directory.
@@ -67,9 +67,9 @@ final class RunIndex {
   record Content(
       List<Entry> runs, List<Overview> campaigns, List<Overview> comparisons, int unreadable) {}
 
-  private record ReadOverview(FileTime changed, Overview overview) {}
+  private record CachedOverview(FileTime lastModified, Overview overview) {}
 
-  private record Read(FileTime changed, Optional<RunSummary> summary) {}
+  private record CachedSummary(FileTime lastModified, Optional<RunSummary> summary) {}
 
   RunIndex(Path root) {
     this.root = root;
@@ -80,7 +80,7 @@ final class RunIndex {
     List<Path> campaigns = new ArrayList<>();
     List<Path> comparisons = new ArrayList<>();
     int[] unreadable = {0};
-    Map<Path, Read> still = new HashMap<>();
+    Map<Path, CachedSummary> currentSummaries = new HashMap<>();
     Files.walkFileTree(
         root,
         new SimpleFileVisitor<>() {
@@ -96,12 +96,13 @@ final class RunIndex {
             if (!Files.isRegularFile(run.historyNdjson()) && !Files.isRegularFile(run.runJson())) {
               return FileVisitResult.CONTINUE;
             }
-            Read summary = summary(run.runJson());
-            still.put(run.runJson(), summary);
+            CachedSummary summary = summary(run.runJson());
+            currentSummaries.put(run.runJson(), summary);
             summary
                 .summary()
                 .ifPresentOrElse(
-                    found -> runs.add(new Entry(name(directory), found)), () -> unreadable[0]++);
+                    found -> runs.add(new Entry(relativePath(directory), found)),
+                    () -> unreadable[0]++);
             return FileVisitResult.SKIP_SUBTREE;
           }
 
@@ -110,14 +111,14 @@ final class RunIndex {
             return FileVisitResult.CONTINUE; // It was deleted concurrently, or is not readable.
           }
         });
-    read.clear();
-    read.putAll(still);
+    summaryCache.clear();
+    summaryCache.putAll(currentSummaries);
     runs.sort(Comparator.<Entry, Instant>comparing(run -> run.summary().started()).reversed());
     campaigns.sort(Comparator.comparing(Path::getFileName).reversed());
-    Map<Path, List<Kept>> together = new HashMap<>();
+    Map<Path, List<StoredCampaign>> campaignsByParent = new HashMap<>();
     List<Overview> overviews = new ArrayList<>();
     for (Path directory : campaigns.subList(0, Math.min(MAX_LISTED, campaigns.size()))) {
-      overviews.add(campaign(directory, together));
+      overviews.add(campaign(directory, campaignsByParent));
     }
     comparisons.sort(Comparator.comparing(Path::getFileName).reversed());
     return new Content(
@@ -131,66 +132,72 @@ final class RunIndex {
     try {
       ComparisonReport report =
           new ComparisonReport(SystemComparison.read(directory.resolve(COMPARISON)));
-      return new Overview(name(directory), report.verdict(), report.headline());
+      return new Overview(relativePath(directory), report.verdict(), report.headline());
     } catch (IOException | StoredResultsException e) {
-      return new Overview(name(directory), "UNKNOWN", "it cannot be read: " + e.getMessage());
+      return new Overview(
+          relativePath(directory), "UNKNOWN", "it cannot be read: " + e.getMessage());
     }
   }
 
   /**
    * Returns the overview of a campaign.
    *
-   * @param together a per-request cache of the campaigns read so far, by parent directory
+   * @param campaignsByParent a per-request cache of the campaigns read so far, by parent directory
    */
-  private Overview campaign(Path directory, Map<Path, List<Kept>> together) {
+  private Overview campaign(Path directory, Map<Path, List<StoredCampaign>> campaignsByParent) {
     Path json = new CampaignDirectory(directory).json();
     try {
-      FileTime changed = Files.getLastModifiedTime(json);
-      ReadOverview known = readOverviews.get(json);
-      if (known != null && known.changed().equals(changed)) {
-        return known.overview();
+      FileTime lastModified = Files.getLastModifiedTime(json);
+      CachedOverview cached = overviewCache.get(json);
+      if (cached != null && cached.lastModified().equals(lastModified)) {
+        return cached.overview();
       }
       Campaign campaign = Campaign.read(json);
       Overview overview =
           new Overview(
-              name(directory),
+              relativePath(directory),
               CampaignText.verdict(campaign),
-              sentence(new Kept(new CampaignDirectory(directory), campaign), together));
-      readOverviews.put(json, new ReadOverview(changed, overview));
+              headline(
+                  new StoredCampaign(new CampaignDirectory(directory), campaign),
+                  campaignsByParent));
+      overviewCache.put(json, new CachedOverview(lastModified, overview));
       return overview;
     } catch (IOException | StoredResultsException e) {
-      return new Overview(name(directory), "UNKNOWN", "it cannot be read: " + e.getMessage());
+      return new Overview(
+          relativePath(directory), "UNKNOWN", "it cannot be read: " + e.getMessage());
     }
   }
 
-  private static String sentence(Kept kept, Map<Path, List<Kept>> together) throws IOException {
-    Path base = kept.directory().path().resolve("..").normalize();
+  private static String headline(
+      StoredCampaign stored, Map<Path, List<StoredCampaign>> campaignsByParent) throws IOException {
+    Path base = stored.directory().path().resolve("..").normalize();
     try {
-      List<Kept> all = together.get(base);
+      List<StoredCampaign> all = campaignsByParent.get(base);
       if (all == null) {
-        all = CampaignDirectory.all(base);
-        together.put(base, all);
+        all = CampaignDirectory.readAll(base);
+        campaignsByParent.put(base, all);
       }
-      return CampaignText.line(
-          new CampaignComparison(kept, CampaignDirectory.before(kept.campaign(), all)));
+      return CampaignText.summaryLine(
+          new CampaignComparison(
+              stored, CampaignDirectory.earlierCampaigns(stored.campaign(), all)));
     } catch (StoredResultsException unused) { // Another release wrote one of the other campaigns.
-      return CampaignText.runs(kept.campaign());
+      return CampaignText.describeRuns(stored.campaign());
     }
   }
 
-  private String name(Path directory) {
+  private String relativePath(Path directory) {
     return root.relativize(directory).toString().replace('\\', '/');
   }
 
-  private Read summary(Path file) {
+  private CachedSummary summary(Path file) {
     try {
-      FileTime changed = Files.getLastModifiedTime(file);
-      Read known = read.get(file);
-      return known != null && known.changed().equals(changed)
-          ? known
-          : new Read(changed, Optional.of(RunSummary.read(file)));
+      FileTime lastModified = Files.getLastModifiedTime(file);
+      CachedSummary cached = summaryCache.get(file);
+      return cached != null && cached.lastModified().equals(lastModified)
+          ? cached
+          : new CachedSummary(lastModified, Optional.of(RunSummary.read(file)));
     } catch (IOException | StoredResultsException unused) {
-      return new Read(FileTime.fromMillis(0), Optional.empty());
+      return new CachedSummary(FileTime.fromMillis(0), Optional.empty());
     }
   }
 }

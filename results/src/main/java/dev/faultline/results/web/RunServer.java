@@ -39,7 +39,7 @@ public final class RunServer implements AutoCloseable {
   private final ExecutorService threads;
   private final RunIndex index;
   private final ServedFiles files;
-  private final List<String> hosts;
+  private final List<String> allowedHosts;
 
   /**
    * Starts a server.
@@ -56,7 +56,7 @@ public final class RunServer implements AutoCloseable {
     this.server =
         HttpServer.create(
             new InetSocketAddress(InetAddress.getByAddress("127.0.0.1", LOOPBACK), port), 0);
-    this.hosts = List.of("127.0.0.1:" + port(), "localhost:" + port());
+    this.allowedHosts = List.of("127.0.0.1:" + port(), "localhost:" + port());
     server.setExecutor(threads);
     server.createContext("/", this::handle);
     server.start();
@@ -82,48 +82,48 @@ public final class RunServer implements AutoCloseable {
       exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
       exchange.getResponseHeaders().set("Cache-Control", "no-store");
       String host = exchange.getRequestHeaders().getFirst("Host");
-      if (host == null || !hosts.contains(host)) {
-        refuse(
+      if (host == null || !allowedHosts.contains(host)) {
+        sendError(
             exchange,
             403,
             "Open " + address() + " instead; requests for other host names are refused.");
       } else if (!exchange.getRequestMethod().equals("GET")) {
-        refuse(exchange, 405, "Only GET requests are supported.");
+        sendError(exchange, 405, "Only GET requests are supported.");
       } else {
-        answer(exchange);
+        route(exchange);
       }
     }
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void route(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
     Query query = Query.of(exchange.getRequestURI().getRawQuery());
     if (path.equals("/")) {
       send(exchange, 200, HTML, new IndexPage(index.content(), query).render());
     } else if (path.equals("/compare")) {
-      send(exchange, 200, HTML, new ComparedRunsPage(chosen(query)).render());
+      send(exchange, 200, HTML, new ComparedRunsPage(selectedRuns(query)).render());
     } else if (path.startsWith("/files/")) {
       file(exchange, path.substring("/files/".length()));
     } else if (path.startsWith("/archive/") && path.endsWith(".zip")) {
       archive(exchange, path.substring("/archive/".length(), path.length() - ".zip".length()));
     } else {
-      refuse(exchange, 404, "There is no such page.");
+      sendError(exchange, 404, "There is no such page.");
     }
   }
 
-  private List<Entry> chosen(Query query) throws IOException {
+  private List<Entry> selectedRuns(Query query) throws IOException {
     List<Entry> all = index.content().runs();
-    List<Entry> chosen = new ArrayList<>();
+    List<Entry> selected = new ArrayList<>();
     for (String path : query.all("run")) {
-      all.stream().filter(run -> run.path().equals(path)).findFirst().ifPresent(chosen::add);
+      all.stream().filter(run -> run.path().equals(path)).findFirst().ifPresent(selected::add);
     }
-    return chosen;
+    return selected;
   }
 
   private void file(HttpExchange exchange, String name) throws IOException {
     var found = files.find(name);
     if (found.isEmpty()) {
-      refuse(exchange, 404, "There is no such file in the served directory.");
+      sendError(exchange, 404, "There is no such file in the served directory.");
       return;
     }
     Path file = found.get();
@@ -131,7 +131,7 @@ public final class RunServer implements AutoCloseable {
       send(exchange, 200, HTML, ServedFiles.page(name, file));
       return;
     }
-    exchange.getResponseHeaders().set("Content-Type", ServedFiles.type(file));
+    exchange.getResponseHeaders().set("Content-Type", ServedFiles.contentType(file));
     exchange.sendResponseHeaders(200, CHUNKED); // A history may still be growing.
     try (OutputStream body = exchange.getResponseBody()) {
       Files.copy(file, body);
@@ -141,7 +141,7 @@ public final class RunServer implements AutoCloseable {
   private void archive(HttpExchange exchange, String name) throws IOException {
     var found = files.find(name).filter(Files::isDirectory);
     if (found.isEmpty()) {
-      refuse(exchange, 404, "There is no such run in the served directory.");
+      sendError(exchange, 404, "There is no such run in the served directory.");
       return;
     }
     exchange.getResponseHeaders().set("Content-Type", "application/zip");
@@ -151,8 +151,9 @@ public final class RunServer implements AutoCloseable {
     }
   }
 
-  private static void refuse(HttpExchange exchange, int status, String why) throws IOException {
-    send(exchange, status, TEXT, why + "\n");
+  private static void sendError(HttpExchange exchange, int status, String message)
+      throws IOException {
+    send(exchange, status, TEXT, message + "\n");
   }
 
   private static void send(HttpExchange exchange, int status, String type, String text)
@@ -191,7 +192,7 @@ public final class RunServer implements AutoCloseable {
      * Returns the content type for {@code file}: plain text, except for Faultline's own pages and
      * archives.
      */
-    static String type(Path file) {
+    static String contentType(Path file) {
       String name = String.valueOf(file.getFileName());
       if (PAGES.contains(name)) {
         return "text/html; charset=utf-8";
@@ -202,9 +203,9 @@ public final class RunServer implements AutoCloseable {
     }
 
     /** Writes {@code directory} as a ZIP archive, omitting symbolic links. */
-    void archive(Path directory, OutputStream to) throws IOException {
+    void archive(Path directory, OutputStream out) throws IOException {
       Path base = directory.equals(root) ? root : directory.resolveSibling("");
-      try (ZipOutputStream zip = new ZipOutputStream(to);
+      try (ZipOutputStream zip = new ZipOutputStream(out);
           Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.toList()) {
           if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
@@ -220,10 +221,10 @@ public final class RunServer implements AutoCloseable {
 
     /** Returns the page that lists a directory. */
     static String page(String name, Path directory) throws IOException {
-      String plain = name.replaceAll("/+$", "");
-      HtmlPage page = new HtmlPage(plain.isEmpty() ? "Files" : plain);
+      String trimmedName = name.replaceAll("/+$", "");
+      HtmlPage page = new HtmlPage(trimmedName.isEmpty() ? "Files" : trimmedName);
       page.open("p").link("All runs", "/").close();
-      page.leaf("h1", plain.isEmpty() ? "Files" : plain);
+      page.leaf("h1", trimmedName.isEmpty() ? "Files" : trimmedName);
       page.open("table");
       List<Path> entries;
       try (Stream<Path> listed = Files.list(directory)) {
@@ -231,11 +232,13 @@ public final class RunServer implements AutoCloseable {
       }
       for (Path entry : entries) {
         String file = String.valueOf(entry.getFileName());
-        boolean inner = Files.isDirectory(entry);
-        String path = plain.isEmpty() ? file : plain + "/" + file;
+        boolean isDirectory = Files.isDirectory(entry);
+        String path = trimmedName.isEmpty() ? file : trimmedName + "/" + file;
         page.open("tr").open("td");
-        page.link(inner ? file + "/" : file, "/files/" + MarkupWriter.address(path)).close();
-        page.leaf("td", inner || !Files.exists(entry) ? "" : NumberText.bytes(Files.size(entry)));
+        page.link(isDirectory ? file + "/" : file, "/files/" + MarkupWriter.urlEncode(path))
+            .close();
+        page.leaf(
+            "td", isDirectory || !Files.exists(entry) ? "" : NumberText.bytes(Files.size(entry)));
         page.close();
       }
       return page.close().document();

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.Wording;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignFinding.Identity;
 import dev.faultline.results.campaign.CampaignFinding.Status;
 import java.util.Arrays;
@@ -29,23 +29,23 @@ class CampaignComparisonTest {
 
   @Test
   void aFindingIsNewOnceAndThenKnown() {
-    Kept good = night(0, passed(), passed());
-    Kept broke = night(1, passed(), broken(STALE, LOST));
-    Kept still = night(2, broken(LOST), passed());
+    StoredCampaign good = night(0, passed(), passed());
+    StoredCampaign broke = night(1, passed(), broken(STALE, LOST));
+    StoredCampaign still = night(2, broken(LOST), passed());
 
     CampaignFinding fresh = new CampaignComparison(broke, List.of(good)).findings().getFirst();
     assertThat(fresh.status()).isEqualTo(Status.NEW);
     assertThat(fresh.identity().kind()).isEqualTo(STALE);
-    assertThat(fresh.lastGood()).isEqualTo(good);
-    assertThat(fresh.runs()).isEqualTo(1);
-    assertThat(fresh.tried()).isEqualTo(2);
+    assertThat(fresh.lastPassed()).isEqualTo(good);
+    assertThat(fresh.failingRuns()).isEqualTo(1);
+    assertThat(fresh.totalRuns()).isEqualTo(2);
 
     CampaignFinding known =
         new CampaignComparison(still, List.of(good, broke)).findings().getFirst();
     assertThat(known.status()).isEqualTo(Status.KNOWN);
     assertThat(known.identity().kind()).isEqualTo(LOST);
     assertThat(known.firstSeen()).isEqualTo(broke);
-    assertThat(known.lastGood()).isEqualTo(good);
+    assertThat(known.lastPassed()).isEqualTo(good);
   }
 
   /** Earlier releases called a finding by the sentence that told it, and so did accepted.yaml. */
@@ -55,34 +55,34 @@ class CampaignComparisonTest {
         broken(
             new FindingKind(
                 "linearizable", "process # read # at #, # after write # had been acknowledged"));
-    Kept before = night(0, kept, kept, kept, kept);
-    Kept still = night(1, broken(new FindingKind("linearizable", "stale-read")));
+    StoredCampaign before = night(0, kept, kept, kept, kept);
+    StoredCampaign still = night(1, broken(new FindingKind("linearizable", "stale-read")));
     assertThat(only(before, still).status()).isEqualTo(Status.KNOWN);
 
-    Kept accepted =
-        new Kept(
+    StoredCampaign accepted =
+        new StoredCampaign(
             still.directory(),
-            still.campaign().accepting(Map.of("F-7ff50323", "until 4.2 is out")));
+            still.campaign().withAccepted(Map.of("F-7ff50323", "until 4.2 is out")));
     assertThat(only(before, accepted).status()).isEqualTo(Status.ACCEPTED);
     assertThat(accepted.campaign().exitCode()).isEqualTo(ExitCode.VALID);
     assertThat(new CampaignComparison(accepted, List.of(before)).acceptedUnseen()).isEmpty();
 
-    Kept good = night(1, passed(), passed(), passed(), passed());
+    StoredCampaign good = night(1, passed(), passed(), passed(), passed());
     assertThat(only(before, good).status()).isEqualTo(Status.FIXED);
   }
 
   /** Two rules with one condition were one finding, so that a new bug passed for a known one. */
   @Test
   void eachRuleIsAFindingOfItsOwn() {
-    Kept before = night(0, broken(new FindingKind("rules", "wrong-answer: >= #")));
+    StoredCampaign before = night(0, broken(new FindingKind("rules", "wrong-answer: >= #")));
     FindingKind debts = new FindingKind("rules", "wrong-answer: >= # (no-debts)");
     FindingKind stock = new FindingKind("rules", "wrong-answer: >= # (in-stock)");
-    Kept still = night(1, broken(debts));
+    StoredCampaign still = night(1, broken(debts));
     assertThat(only(before, still).status()).isEqualTo(Status.KNOWN);
-    Kept good = night(2, passed(), passed(), passed(), passed(), passed());
+    StoredCampaign good = night(2, passed(), passed(), passed(), passed(), passed());
     assertThat(new CampaignComparison(good, List.of(before, still)).findings()).hasSize(1);
 
-    Kept accepted = accepting(night(2, broken(debts), broken(stock)), debts);
+    StoredCampaign accepted = accepting(night(2, broken(debts), broken(stock)), debts);
     assertThat(new CampaignComparison(accepted, List.of(before, still)).findings())
         .extracting(finding -> finding.identity().kind(), CampaignFinding::status)
         .containsExactly(tuple(stock, Status.NEW), tuple(debts, Status.ACCEPTED));
@@ -91,13 +91,13 @@ class CampaignComparisonTest {
 
   @Test
   void assertionsThatDifferOnlyInANumberAreDistinct() {
-    Kept before =
+    StoredCampaign before =
         night(0, broken(new FindingKind("assertions", "broken-assertion: at most # leaders")));
     FindingKind three = new FindingKind("assertions", "broken-assertion: at most 3 leaders");
     FindingKind five = new FindingKind("assertions", "broken-assertion: at most 5 leaders");
-    Kept still = night(1, broken(three));
+    StoredCampaign still = night(1, broken(three));
     assertThat(only(before, still).status()).isEqualTo(Status.KNOWN);
-    Kept both = night(2, broken(three), broken(five));
+    StoredCampaign both = night(2, broken(three), broken(five));
     assertThat(new CampaignComparison(both, List.of(before, still)).findings())
         .extracting(finding -> finding.identity().kind(), CampaignFinding::status)
         .containsExactly(tuple(five, Status.NEW), tuple(three, Status.KNOWN));
@@ -105,29 +105,29 @@ class CampaignComparisonTest {
 
   @Test
   void oneGoodNightDoesNotFixARareBug() {
-    Kept rare = night(0, broken(STALE), passed(), passed(), passed());
-    Kept good = night(1, passed(), passed(), passed(), passed());
+    StoredCampaign rare = night(0, broken(STALE), passed(), passed(), passed());
+    StoredCampaign good = night(1, passed(), passed(), passed(), passed());
     assertThat(only(rare, good).status()).isEqualTo(Status.UNSEEN);
   }
 
   @Test
   void aFindingInEveryRunIsFixedWhenNoRunHasIt() {
-    Kept always = night(0, broken(STALE), broken(STALE), broken(STALE), broken(STALE));
-    Kept good = night(1, passed(), passed(), passed(), passed());
+    StoredCampaign always = night(0, broken(STALE), broken(STALE), broken(STALE), broken(STALE));
+    StoredCampaign good = night(1, passed(), passed(), passed(), passed());
     assertThat(only(always, good).status()).isEqualTo(Status.FIXED);
-    Kept later = night(2, passed(), passed());
+    StoredCampaign later = night(2, passed(), passed());
     assertThat(new CampaignComparison(later, List.of(always, good)).findings()).isEmpty();
   }
 
   @Test
   void anAcceptedFindingDoesNotFailTheCampaignAndAnotherOneDoes() {
-    Kept before = night(0, passed(), broken(STALE));
-    Kept accepted = accepting(night(1, passed(), broken(STALE)), STALE);
+    StoredCampaign before = night(0, passed(), broken(STALE));
+    StoredCampaign accepted = accepting(night(1, passed(), broken(STALE)), STALE);
     assertThat(only(before, accepted).status()).isEqualTo(Status.ACCEPTED);
-    assertThat(only(before, accepted).accepted()).isEqualTo("until 4.2 is out");
+    assertThat(only(before, accepted).acceptanceReason()).isEqualTo("until 4.2 is out");
     assertThat(accepted.campaign().exitCode()).isEqualTo(ExitCode.VALID);
 
-    Kept withAnother = accepting(night(1, passed(), broken(STALE, LOST)), STALE);
+    StoredCampaign withAnother = accepting(night(1, passed(), broken(STALE, LOST)), STALE);
     assertThat(withAnother.campaign().exitCode()).isEqualTo(ExitCode.INVALID);
     CampaignComparison comparison = new CampaignComparison(withAnother, List.of(before));
     assertThat(comparison.findings())
@@ -135,7 +135,7 @@ class CampaignComparisonTest {
         .containsExactly(tuple(LOST, Status.NEW), tuple(STALE, Status.ACCEPTED));
     assertThat(CampaignText.claim(comparison.findings().getFirst()))
         .endsWith("in the same run as " + new Identity("raft", "register", STALE).shortName());
-    assertThat(CampaignText.toAccept(comparison))
+    assertThat(CampaignText.acceptanceLines(comparison))
         .singleElement()
         .asString()
         .startsWith(new Identity("raft", "register", LOST).shortName());
@@ -151,10 +151,11 @@ class CampaignComparisonTest {
 
   @Test
   void anAcceptedFindingThatNoLongerOccursIsListedWhileAccepted() {
-    Kept always =
+    StoredCampaign always =
         night(0, broken(LOST, STALE), broken(LOST, STALE), broken(LOST), broken(LOST, STALE));
-    Kept good = night(1, passed(), passed(), passed(), passed());
-    Kept later = accepting(night(2, passed(), passed(), passed(), passed()), LOST, STALE, CRASH);
+    StoredCampaign good = night(1, passed(), passed(), passed(), passed());
+    StoredCampaign later =
+        accepting(night(2, passed(), passed(), passed(), passed()), LOST, STALE, CRASH);
 
     CampaignComparison comparison = new CampaignComparison(later, List.of(always, good));
 
@@ -167,10 +168,10 @@ class CampaignComparisonTest {
 
   @Test
   void nothingIsFixedByRunsOfSomethingElse() {
-    Cell showed = cell("a", broken(STALE));
-    Cell passed = cell("a", passed());
+    CampaignCell showed = cell("a", broken(STALE));
+    CampaignCell passed = cell("a", passed());
     assertThat(statusesAfter(showed, passed)).containsExactly(Status.FIXED);
-    List<Cell> others =
+    List<CampaignCell> others =
         List.of(
             copy(passed, "etcd", null, "process", 5, "register", "partition", "3.5.16"),
             copy(passed, "raft", "apply-twice", "process", 5, "register", "partition", "3.5.16"),
@@ -189,15 +190,15 @@ class CampaignComparisonTest {
   }
 
   /** Returns how the findings stand after a night in which each run was like {@code now}. */
-  private static List<Status> statusesAfter(Cell before, Cell now) {
+  private static List<Status> statusesAfter(CampaignCell before, CampaignCell now) {
     return new CampaignComparison(
             night(1, Collections.nCopies(5, now)),
             List.of(night(0, Collections.nCopies(5, before))))
         .findings().stream().map(CampaignFinding::status).toList();
   }
 
-  private static Cell copy(
-      Cell cell,
+  private static CampaignCell copy(
+      CampaignCell cell,
       String system,
       @Nullable String deviation,
       String cluster,
@@ -206,7 +207,7 @@ class CampaignComparisonTest {
       String faults,
       String version) {
     RunOutcome was = Objects.requireNonNull(cell.outcome());
-    return new Cell(
+    return new CampaignCell(
         cell.place(),
         cell.repetition(),
         cell.seed(),
@@ -239,18 +240,18 @@ class CampaignComparisonTest {
 
   @Test
   void runsWithoutAVerdictDoNotMarkAFindingFixed() {
-    Kept always = night(0, broken(STALE), broken(STALE), broken(STALE), broken(STALE));
-    Kept busy = night(1, undecided("the machine was too busy"), undecided("so it was"));
+    StoredCampaign always = night(0, broken(STALE), broken(STALE), broken(STALE), broken(STALE));
+    StoredCampaign busy = night(1, undecided("the machine was too busy"), undecided("so it was"));
     assertThat(new CampaignComparison(busy, List.of(always)).findings()).isEmpty();
-    Kept good = night(2, passed(), passed(), passed(), passed());
+    StoredCampaign good = night(2, passed(), passed(), passed(), passed());
     assertThat(only(always, busy, good).status()).isEqualTo(Status.FIXED);
   }
 
   @Test
   void aFindingThatResemblesACurrentOneIsNotCalledFixed() {
-    Kept always =
+    StoredCampaign always =
         night(0, broken(STALE), broken(STALE), broken(STALE), broken(STALE), broken(CRASH));
-    Kept other = night(1, broken(LOST), passed(), passed(), passed(), passed());
+    StoredCampaign other = night(1, broken(LOST), passed(), passed(), passed(), passed());
     assertThat(new CampaignComparison(other, List.of(always)).findings())
         .extracting(finding -> finding.identity().kind(), CampaignFinding::status)
         .contains(tuple(LOST, Status.NEW), tuple(STALE, Status.UNSEEN));
@@ -258,18 +259,20 @@ class CampaignComparisonTest {
 
   @Test
   void aPlaceKnowsItsLastGoodNight() {
-    Kept good = night(0, passed(), passed());
-    Kept bad = night(1, passed(), broken(STALE));
-    PlaceTrend place = new CampaignComparison(bad, List.of(good)).places().getFirst();
-    assertThat(place.now().tally()).isEqualTo(new PlaceTrend.Tally(1, 1, 0, 250_000_000L));
-    assertThat(place.lastGood()).hasValueSatisfying(n -> assertThat(n.kept()).isEqualTo(good));
+    StoredCampaign good = night(0, passed(), passed());
+    StoredCampaign bad = night(1, passed(), broken(STALE));
+    ConfigurationTrend place =
+        new CampaignComparison(bad, List.of(good)).configurationTrends().getFirst();
+    assertThat(place.current().tally())
+        .isEqualTo(new ConfigurationTrend.Tally(1, 1, 0, 250_000_000L));
+    assertThat(place.lastPassed()).hasValueSatisfying(n -> assertThat(n.stored()).isEqualTo(good));
   }
 
   @Test
   void theRunsThatAreCountedAreThoseOfThePlacesThatAreNamed() {
-    Kept before =
+    StoredCampaign before =
         night(0, List.of(cell("a", broken(STALE)), cell("b", broken(STALE)), cell("c", passed())));
-    Kept now =
+    StoredCampaign now =
         night(
             1,
             List.of(cell("a", passed()), cell("b", broken(LOST, STALE)), cell("c", broken(STALE))));
@@ -281,7 +284,7 @@ class CampaignComparisonTest {
                 .findFirst()
                 .orElseThrow();
 
-    assertThat(CampaignText.where(stale))
+    assertThat(CampaignText.describeOccurrences(stale))
         .isEqualTo("raft, register workload: 2 of 2 runs in configurations b, c");
   }
 
@@ -297,7 +300,7 @@ class CampaignComparisonTest {
 
   @Test
   void findingsLeadWithWhatTheirRunsHaveInCommon() {
-    List<Kept> nights =
+    List<StoredCampaign> nights =
         List.of(
             night(0, broken(STALE, CRASH), broken(CRASH), passed()),
             night(
@@ -322,9 +325,9 @@ class CampaignComparisonTest {
         .isEmpty();
   }
 
-  private static Cell with(
+  private static CampaignCell with(
       String place, String faults, @Nullable String deviation, RunOutcome outcome) {
-    return new Cell(
+    return new CampaignCell(
         place,
         1,
         "0x07",
@@ -340,18 +343,18 @@ class CampaignComparisonTest {
         List.of());
   }
 
-  private static Cell cell(String place, RunOutcome outcome) {
+  private static CampaignCell cell(String place, RunOutcome outcome) {
     return Campaigns.cell(place, 1, 60, outcome);
   }
 
-  private static Kept night(int night, @Nullable RunOutcome... outcomes) {
+  private static StoredCampaign night(int night, @Nullable RunOutcome... outcomes) {
     return Campaigns.night(night, outcomes);
   }
 
-  private static Kept night(int night, List<Cell> cells) {
-    Kept kept = Campaigns.night(night);
+  private static StoredCampaign night(int night, List<CampaignCell> cells) {
+    StoredCampaign kept = Campaigns.night(night);
     Campaign campaign = kept.campaign();
-    return new Kept(
+    return new StoredCampaign(
         kept.directory(),
         new Campaign(
             campaign.version(),
@@ -369,8 +372,8 @@ class CampaignComparisonTest {
             null));
   }
 
-  private static CampaignFinding only(Kept... campaigns) {
-    List<Kept> all = Arrays.asList(campaigns);
+  private static CampaignFinding only(StoredCampaign... campaigns) {
+    List<StoredCampaign> all = Arrays.asList(campaigns);
     List<CampaignFinding> findings =
         new CampaignComparison(all.getLast(), all.subList(0, all.size() - 1)).findings();
     assertThat(findings).hasSize(1);

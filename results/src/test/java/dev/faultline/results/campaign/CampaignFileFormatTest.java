@@ -80,7 +80,7 @@ class CampaignFileFormatTest {
     assertThat(campaign.shard()).isEqualTo(new Shard(3, 8));
     assertThat(campaign.exitCode().status()).isEqualTo(1);
     assertThat(campaign.cells())
-        .extracting(Cell::name)
+        .extracting(CampaignCell::name)
         .containsExactly("register.partition-1", "register.kill-1");
     assertThat(campaign.outcomes().getFirst().kinds().getFirst().checker())
         .isEqualTo("linearizable");
@@ -88,7 +88,7 @@ class CampaignFileFormatTest {
     campaign.write(file);
     assertThat(Campaign.read(file)).isEqualTo(campaign);
     assertThat(file).content().doesNotContain("accepted");
-    Campaign accepting = campaign.accepting(Map.of("F-3f2a91c0", "until 4.2 is out"));
+    Campaign accepting = campaign.withAccepted(Map.of("F-3f2a91c0", "until 4.2 is out"));
     accepting.write(file);
     assertThat(Campaign.read(file)).isEqualTo(accepting);
   }

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.results.Terminals;
 import dev.faultline.results.Wording;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.text.ScreenStyle;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +39,8 @@ class CampaignReportsTest {
     Path run = Files.createDirectories(directory.resolve("runs/one"));
     Files.writeString(run.resolve("report.html"), "");
     CampaignReports.write(
-        new CampaignComparison(new Kept(kept, campaign), List.of(night(0, passed(), passed()))));
+        new CampaignComparison(
+            new StoredCampaign(kept, campaign), List.of(night(0, passed(), passed()))));
   }
 
   @Test
@@ -55,17 +56,18 @@ class CampaignReportsTest {
 
   @Test
   void assertionsThatNoRunHasReachedAreNamed() {
-    Kept night = night(0, asserting(Map.of("a", true, "b", false)), asserting(Map.of("a", false)));
+    StoredCampaign night =
+        night(0, asserting(Map.of("a", true, "b", false)), asserting(Map.of("a", false)));
     String untested = "never reached in 2 runs: b";
-    assertThat(CampaignText.neverReached(night.campaign())).isEqualTo(untested);
+    assertThat(CampaignText.describeUnreachedAssertions(night.campaign())).isEqualTo(untested);
     assertThat(CampaignReports.screen(new CampaignComparison(night, List.of()), ScreenStyle.STORED))
         .contains("  assertions " + untested);
-    assertThat(CampaignText.neverReached(night(0, passed()).campaign())).isEmpty();
+    assertThat(CampaignText.describeUnreachedAssertions(night(0, passed()).campaign())).isEmpty();
   }
 
   @Test
   void aPageWithoutTheRunsHasNoDeadLinks() throws IOException {
-    Kept elsewhere = night(1, broken(STALE));
+    StoredCampaign elsewhere = night(1, broken(STALE));
     assertThat(new CampaignPage(new CampaignComparison(elsewhere, List.of())).render())
         .contains("1 new finding")
         .doesNotContain("report.html\"");
@@ -88,10 +90,11 @@ class CampaignReportsTest {
 
   @Test
   void acceptedFindingsAreShownAsSuchAndNotAsFailures() throws IOException {
-    Kept night = accepting(night(1, passed(), broken(STALE, LOST)), STALE, LOST, CRASH);
+    StoredCampaign night = accepting(night(1, passed(), broken(STALE, LOST)), STALE, LOST, CRASH);
     CampaignComparison comparison =
         new CampaignComparison(
-            new Kept(kept, night.campaign()), List.of(night(0, broken(STALE), broken(CRASH))));
+            new StoredCampaign(kept, night.campaign()),
+            List.of(night(0, broken(STALE), broken(CRASH))));
     CampaignReports.write(comparison);
 
     assertThat(Files.readString(kept.junitXml()))
@@ -100,7 +103,7 @@ class CampaignReportsTest {
     assertThat(Files.readString(kept.html()))
         .contains("class=\"accepted\"", "2 accepted findings", "accepted: until 4.2 is out")
         .doesNotContain("class=\"broken\" title", "Accept findings");
-    assertThat(CampaignText.toAccept(comparison)).isEmpty();
+    assertThat(CampaignText.acceptanceLines(comparison)).isEmpty();
     Wording.check(
         "campaign: accepted findings",
         CampaignReports.screen(comparison, ScreenStyle.STORED)
@@ -110,7 +113,7 @@ class CampaignReportsTest {
   @Test
   void eachFindingHasALineThatAcceptsIt() {
     assertThat(
-            CampaignText.toAccept(
+            CampaignText.acceptanceLines(
                 new CampaignComparison(night(0, broken(STALE, LOST), broken(STALE)), List.of())))
         .hasSize(2)
         .allSatisfy(line -> assertThat(line).matches("F-[0-9a-f]{8}: # register: .*#.*"));
@@ -119,14 +122,15 @@ class CampaignReportsTest {
   @Test
   void theFindingsThatAreCountedAreThoseToAccept() throws IOException {
     Campaign campaign = night(0, broken(STALE, LOST, CRASH), broken(STALE)).campaign();
-    CampaignComparison comparison = new CampaignComparison(new Kept(kept, campaign), List.of());
+    CampaignComparison comparison =
+        new CampaignComparison(new StoredCampaign(kept, campaign), List.of());
     CampaignReports.write(comparison);
     String screen = CampaignReports.screen(comparison, new ScreenStyle(80, false));
 
     assertThat(Terminals.visible(screen))
         .contains("INVALID  3 new findings")
         .endsWith("campaign.html");
-    assertThat(CampaignText.toAccept(comparison))
+    assertThat(CampaignText.acceptanceLines(comparison))
         .hasSize(3)
         .allSatisfy(line -> {
           String id = line.substring(0, line.indexOf(':'));

@@ -2,7 +2,7 @@ package dev.faultline.results.campaign;
 
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.results.FindingKind;
-import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignFinding.Identity;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,13 +25,13 @@ public final class Campaigns {
   private Campaigns() {}
 
   /** Returns the campaign of a night, counted from 0, whose cells have these outcomes. */
-  public static Kept night(int night, @Nullable RunOutcome... outcomes) {
+  public static StoredCampaign night(int night, @Nullable RunOutcome... outcomes) {
     Instant started = FIRST_NIGHT.plus(Duration.ofDays(night));
-    List<Cell> cells = new ArrayList<>();
+    List<CampaignCell> cells = new ArrayList<>();
     for (int i = 0; i < outcomes.length; i++) {
       cells.add(cell("partition", i + 1, 60, outcomes[i]));
     }
-    return new Kept(
+    return new StoredCampaign(
         new CampaignDirectory(Path.of("campaigns", "night-" + night)),
         new Campaign(
             1,
@@ -42,7 +42,7 @@ public final class Campaigns {
             started,
             started.plusSeconds(600),
             null,
-            Shard.WHOLE,
+            Shard.UNSHARDED,
             cells,
             Map.of(),
             List.of(),
@@ -50,16 +50,17 @@ public final class Campaigns {
   }
 
   /** Returns {@code kept}, of whose findings these are accepted. */
-  static Kept accepting(Kept kept, FindingKind... kinds) {
+  static StoredCampaign accepting(StoredCampaign kept, FindingKind... kinds) {
     Map<String, String> reasons = new LinkedHashMap<>();
     for (FindingKind kind : kinds) {
       reasons.put(new Identity("raft", "register", kind).shortName(), "until 4.2 is out");
     }
-    return new Kept(kept.directory(), kept.campaign().accepting(reasons));
+    return new StoredCampaign(kept.directory(), kept.campaign().withAccepted(reasons));
   }
 
-  static Cell cell(String place, int repetition, long seconds, @Nullable RunOutcome outcome) {
-    return new Cell(
+  static CampaignCell cell(
+      String place, int repetition, long seconds, @Nullable RunOutcome outcome) {
+    return new CampaignCell(
         place,
         repetition,
         "0x07",

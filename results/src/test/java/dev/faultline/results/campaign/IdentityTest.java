@@ -32,8 +32,8 @@ class IdentityTest {
       assertThat(crashes)
           .filteredOn(each -> each.acceptedAs(precise).isPresent())
           .containsExactly(crash);
-      assertThat(crash.broadAcceptance(precise)).isEmpty();
-      assertThat(crash.broadAcceptance(Set.of("F-37b95648")).orElseThrow())
+      assertThat(crash.broadAcceptanceWarning(precise)).isEmpty();
+      assertThat(crash.broadAcceptanceWarning(Set.of("F-37b95648")).orElseThrow())
           .contains("F-37b95648", crash.shortName());
     }
   }
@@ -47,7 +47,7 @@ class IdentityTest {
     assertThat(versioned.shortName()).isEqualTo(plain.shortName());
     Set<String> released = Set.of("F-51dc0507");
     assertThat(versioned.acceptedAs(released)).isPresent();
-    assertThat(versioned.broadAcceptance(released)).isEmpty();
+    assertThat(versioned.broadAcceptanceWarning(released)).isEmpty();
   }
 
   @Test
@@ -65,11 +65,11 @@ class IdentityTest {
 
     var one =
         new CampaignComparison(Campaigns.accepting(Campaigns.night(0, renamed), stale), List.of());
-    assertThat(one.findings()).singleElement().matches(finding -> !finding.status().open());
+    assertThat(one.findings()).singleElement().matches(finding -> !finding.status().isOpen());
     assertThat(one.broadAcceptances()).hasSize(1);
     var both =
         new CampaignComparison(
             Campaigns.accepting(Campaigns.night(0, renamed, lost), stale), List.of());
-    assertThat(both.findings()).singleElement().matches(finding -> finding.status().open());
+    assertThat(both.findings()).singleElement().matches(finding -> finding.status().isOpen());
   }
 }

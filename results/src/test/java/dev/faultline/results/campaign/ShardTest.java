@@ -16,7 +16,7 @@ class ShardTest {
   void countsFromOneByDefault() {
     assertThat(Shard.parse("3/8")).isEqualTo(new Shard(3, 8)).hasToString("3/8");
     assertThat(Shard.parseIndex("2/8")).isEqualTo(new Shard(3, 8));
-    assertThat(Shard.parseIndex("0/1").whole()).isTrue();
+    assertThat(Shard.parseIndex("0/1").unsharded()).isTrue();
     assertThatThrownBy(() -> Shard.parse("0/8"))
         .hasMessage("'0/8' counts from 0; write 1/8, or --shard-index 0/8");
     assertThatThrownBy(() -> Shard.parseIndex("8/8")).hasMessageContaining("the last one is 7/8");
@@ -27,7 +27,7 @@ class ShardTest {
   @Test
   void everyCellIsInOneShardAndNoneHasMuchMoreToDoThanAnother() {
     Random random = new Random(7);
-    List<Cell> cells = new ArrayList<>();
+    List<CampaignCell> cells = new ArrayList<>();
     long longest = 0;
     for (int i = 1; i <= 100; i++) {
       long seconds = 1L + random.nextInt(300);

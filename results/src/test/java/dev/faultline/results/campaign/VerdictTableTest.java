@@ -29,18 +29,19 @@ class VerdictTableTest {
 
   @Test
   void aPageKeepsWhatIsAroundItsTable() {
-    String before = new VerdictTable(night(0, broken(STALE)).campaign()).into("# Page\n");
-    assertThat(new VerdictTable(night(0, passed()).campaign()).into(before + "\nMore.\n"))
+    String before = new VerdictTable(night(0, broken(STALE)).campaign()).insertInto("# Page\n");
+    assertThat(new VerdictTable(night(0, passed()).campaign()).insertInto(before + "\nMore.\n"))
         .isEqualTo(before.replace("INVALID", "VALID") + "\nMore.\n");
   }
 
   @Test
   void textSurvivesWindowsLineEndsAndAMissingBlankLine() {
-    String page = new VerdictTable(night(0, broken(STALE)).campaign()).into("# Page\n") + "More.\n";
+    String page =
+        new VerdictTable(night(0, broken(STALE)).campaign()).insertInto("# Page\n") + "More.\n";
     VerdictTable valid = new VerdictTable(night(0, passed()).campaign());
 
     for (String before : List.of(page, page.replace("\n", "\r\n"))) {
-      assertThat(valid.into(before)).isEqualTo(before.replace("INVALID", "VALID"));
+      assertThat(valid.insertInto(before)).isEqualTo(before.replace("INVALID", "VALID"));
     }
   }
 
@@ -49,6 +50,6 @@ class VerdictTableTest {
   void thePageOfFindingsShowsTheCampaignThatLiesBesideIt() throws IOException {
     Campaign campaign = CampaignDirectory.open(FINDINGS.resolve("gallery")).campaign();
     String page = Files.readString(FINDINGS.resolve("README.md"));
-    assertThat(new VerdictTable(campaign).into(page)).isEqualTo(page);
+    assertThat(new VerdictTable(campaign).insertInto(page)).isEqualTo(page);
   }
 }

@@ -25,7 +25,7 @@ class ComparedSpeedTest {
     return runs;
   }
 
-  private static ComparedRun.Judged judged(String system, int round, RunStatistics statistics) {
+  private static ComparedRun.Checked judged(String system, int round, RunStatistics statistics) {
     return Comparisons.judged(
         system, round, Comparisons.valid(), statistics, Comparisons.QUIET, Map.of());
   }
@@ -63,8 +63,8 @@ class ComparedSpeedTest {
   }
 
   private static ComparedRun taking(String system, int round, double syncs, double messages) {
-    ComparedRun.Judged run = judged(system, round, Comparisons.statistics(round, 400));
-    return new ComparedRun.Judged(
+    ComparedRun.Checked run = judged(system, round, Comparisons.statistics(round, 400));
+    return new ComparedRun.Checked(
         system,
         round,
         run.directory(),
@@ -73,21 +73,21 @@ class ComparedSpeedTest {
         run.statistics(),
         run.metrics(),
         run.settings(),
-        Map.of(RunFigure.WRITE_SYNCS, syncs, RunFigure.WRITE_MESSAGES, messages));
+        Map.of(RunMetric.WRITE_SYNCS, syncs, RunMetric.WRITE_MESSAGES, messages));
   }
 
-  private static ComparedRun simulated(ComparedRun.Judged judged) {
+  private static ComparedRun simulated(ComparedRun.Checked judged) {
     return with(judged, Runs.simulated(judged.summary()));
   }
 
   /** Returns the run as a harness would have recorded it that was late by {@code seconds}. */
   private static ComparedRun late(ComparedRun run, int seconds) {
-    ComparedRun.Judged judged = (ComparedRun.Judged) run;
+    ComparedRun.Checked judged = (ComparedRun.Checked) run;
     return with(judged, Runs.late(judged.summary(), Duration.ofSeconds(seconds)));
   }
 
-  private static ComparedRun with(ComparedRun.Judged judged, RunSummary summary) {
-    return new ComparedRun.Judged(
+  private static ComparedRun with(ComparedRun.Checked judged, RunSummary summary) {
+    return new ComparedRun.Checked(
         judged.system(),
         judged.round(),
         judged.directory(),

@@ -155,7 +155,8 @@ class ComparisonReportTest {
     List<ComparedRun> runs = new ArrayList<>();
     for (String system : List.of("old", "new")) {
       runs.add(
-          new ComparedRun.NotStarted(system, 1, "", Map.of("version", SystemComparison.NOT_TOLD)));
+          new ComparedRun.NotStarted(
+              system, 1, "", Map.of("version", SystemComparison.UNREPORTED)));
     }
 
     assertThat(render(SystemComparison.of(runs, SlowdownLimits.NONE)))

@@ -73,7 +73,7 @@ public final class Comparisons {
     return SystemComparison.of(runs, SlowdownLimits.NONE);
   }
 
-  static ComparedRun.Judged judged(
+  static ComparedRun.Checked judged(
       String system,
       int round,
       List<CheckResult> checks,
@@ -84,7 +84,7 @@ public final class Comparisons {
         checks.stream().map(CheckResult::verdict).reduce(Verdict.valid(), Verdict::and);
     String reason = verdict instanceof Verdict.Unknown(String why) ? why : null;
     RunSummary summary = Runs.summary(verdict.word(), reason, 0);
-    return new ComparedRun.Judged(
+    return new ComparedRun.Checked(
         system,
         round,
         Path.of("results/runs/" + system + "-" + round),

@@ -35,7 +35,7 @@ final class HistoryScript {
       String id, String kind, long fromMillis, long placedMillis, long toMillis) {
     nemesis(fromMillis, "start", value(id, kind, "pending"));
     Map<String, Json> end = value(id, kind, "effective");
-    end.put(FaultWindows.PLACED, Json.of(placedMillis * MILLI));
+    end.put(FaultWindows.APPLIED_NANOS, Json.of(placedMillis * MILLI));
     return nemesis(toMillis, "stop", end);
   }
 

@@ -16,7 +16,7 @@ class MetricsCollectorTest {
   private final MetricsCollector collector = new MetricsCollector();
 
   private void told(long second, String node, String text) {
-    collector.answered(second * SECOND, node, text);
+    collector.recordScrape(second * SECOND, node, text);
   }
 
   @Test
@@ -57,7 +57,7 @@ class MetricsCollectorTest {
       long expected = 0;
       long told = value;
       for (int second = 20; second < 80; second++) {
-        watched.answered(second * SECOND, "n1", "etcd_disk_wal_write_bytes_total " + value);
+        watched.recordScrape(second * SECOND, "n1", "etcd_disk_wal_write_bytes_total " + value);
         if (second > 20) {
           expected += value >= told ? value - told : value;
         }

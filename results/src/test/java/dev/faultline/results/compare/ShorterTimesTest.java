@@ -2,7 +2,7 @@ package dev.faultline.results.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.results.compare.Conclusion.ShorterTimes;
+import dev.faultline.results.compare.Conclusion.RecoveryTimeSignificance;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -13,7 +13,7 @@ class ShorterTimesTest {
   private static final TimeSpread FAST = times(0, 10, 20, 30, 40);
   private static final TimeSpread SLOW = times(0, 50, 60, 70, 80);
 
-  private final ShorterTimes test = new ShorterTimes(1, 5);
+  private final RecoveryTimeSignificance test = new RecoveryTimeSignificance(1, 5);
 
   private static TimeSpread times(int never, long... nanos) {
     return TimeSpread.of(LongStream.of(nanos).boxed().toList(), never);
@@ -39,7 +39,7 @@ class ShorterTimesTest {
 
   @Test
   void moreQuestionsNeedMoreEvidence() {
-    assertThat(new ShorterTimes(2, 5).isShorter(FAST, SLOW)).isFalse();
+    assertThat(new RecoveryTimeSignificance(2, 5).isShorter(FAST, SLOW)).isFalse();
   }
 
   @Test
@@ -47,7 +47,7 @@ class ShorterTimesTest {
     TimeSpread fast = times(0, 10, 10, 10, 10);
     TimeSpread slow = times(0, 14, 14, 14, 14);
     assertThat(test.isShorter(fast, slow)).isFalse();
-    assertThat(new ShorterTimes(1, 3).isShorter(fast, slow)).isTrue();
+    assertThat(new RecoveryTimeSignificance(1, 3).isShorter(fast, slow)).isTrue();
   }
 
   @Test

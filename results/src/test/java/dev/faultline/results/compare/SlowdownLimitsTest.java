@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.groups.Tuple.tuple;
 
 import dev.faultline.results.ExitCode;
-import dev.faultline.results.compare.Slowdown.Question;
+import dev.faultline.results.compare.Slowdown.RatioSample;
 import dev.faultline.results.compare.SlowdownLimits.LimitOutcome;
 import java.util.List;
 import java.util.Map;
@@ -19,20 +19,20 @@ class SlowdownLimitsTest {
   private static final List<String> FUNCTIONS = List.of("read", "write");
 
   private static LimitOutcome outcome(Double... ratios) {
-    Slowdown slowdown = new Question("b", "a", "write", List.of(ratios)).answer(0.05, 0);
+    Slowdown slowdown = new RatioSample("b", "a", "write", List.of(ratios)).estimate(0.05, 0);
     return SlowdownLimits.parse("write=1.5", FUNCTIONS)
-        .judge(List.of("b"), List.of(slowdown), false)
+        .check(List.of("b"), List.of(slowdown), false)
         .getFirst()
         .outcome();
   }
 
   @Test
   void oneNumberHoldsForEverythingAndAnotherOutranksItForOneFunction() {
-    assertThat(SlowdownLimits.parse("1.5", FUNCTIONS).most())
+    assertThat(SlowdownLimits.parse("1.5", FUNCTIONS).maxFactors())
         .isEqualTo(Map.of("read", 1.5, "write", 1.5, "throughput", 1.5));
-    assertThat(SlowdownLimits.parse("write=3, 1.5", FUNCTIONS).most())
+    assertThat(SlowdownLimits.parse("write=3, 1.5", FUNCTIONS).maxFactors())
         .isEqualTo(Map.of("read", 1.5, "write", 3.0, "throughput", 1.5));
-    assertThat(SlowdownLimits.parse("throughput=2", FUNCTIONS).most())
+    assertThat(SlowdownLimits.parse("throughput=2", FUNCTIONS).maxFactors())
         .isEqualTo(Map.of("throughput", 2.0));
   }
 
@@ -76,9 +76,9 @@ class SlowdownLimitsTest {
 
   @Test
   void aBusyMachineCanShowThatALimitWasMissedButNotThatItWasKept() {
-    Slowdown alike = new Question("b", "a", "write", List.of(1.0, 1.1, 0.9)).answer(0.05, 0);
+    Slowdown alike = new RatioSample("b", "a", "write", List.of(1.0, 1.1, 0.9)).estimate(0.05, 0);
     assertThat(
-            SlowdownLimits.parse("2", List.of("write")).judge(List.of("b"), List.of(alike), true))
+            SlowdownLimits.parse("2", List.of("write")).check(List.of("b"), List.of(alike), true))
         .filteredOn(row -> row.of().equals("write"))
         .extracting(SlowdownLimits.Row::outcome)
         .containsExactly(LimitOutcome.UNDECIDED);
@@ -86,18 +86,18 @@ class SlowdownLimitsTest {
 
   @Test
   void anUndecidedLimitReportsTheRoundsNeeded() {
-    Slowdown open = new Question("b", "a", "write", List.of(1.2, 2.0, 3.3)).answer(0.05, 0);
+    Slowdown open = new RatioSample("b", "a", "write", List.of(1.2, 2.0, 3.3)).estimate(0.05, 0);
     SlowdownLimits limit = SlowdownLimits.parse("write=1.5", FUNCTIONS);
     assertThat(
-            SlowdownLimits.roundsToSettle(
-                limit.judge(List.of("b"), List.of(open), false), List.of(open)))
+            SlowdownLimits.roundsForUndecided(
+                limit.check(List.of("b"), List.of(open), false), List.of(open)))
         .satisfies(rounds -> assertThat(rounds.orElseThrow()).isBetween(4, 12));
   }
 
   @Test
   void aLimitOnAnUnmeasuredValueIsUndecided() {
     assertThat(
-            SlowdownLimits.parse("write=2", FUNCTIONS).judge(List.of("b", "c"), List.of(), false))
+            SlowdownLimits.parse("write=2", FUNCTIONS).check(List.of("b", "c"), List.of(), false))
         .extracting(SlowdownLimits.Row::system, SlowdownLimits.Row::outcome)
         .containsExactly(tuple("b", LimitOutcome.UNDECIDED), tuple("c", LimitOutcome.UNDECIDED));
   }
@@ -105,21 +105,22 @@ class SlowdownLimitsTest {
   @Test
   void aLimitWithinTheConfidenceIntervalIsNotEstablished() {
     List<Slowdown> noisy =
-        List.of(new Question("b", "a", "write", List.of(0.7, 1.0, 1.5)).answer(0.05, 0));
+        List.of(new RatioSample("b", "a", "write", List.of(0.7, 1.0, 1.5)).estimate(0.05, 0));
     List<Slowdown> steady =
-        List.of(new Question("b", "a", "write", List.of(1.0, 1.01, 1.02)).answer(0.05, 0));
+        List.of(new RatioSample("b", "a", "write", List.of(1.0, 1.01, 1.02)).estimate(0.05, 0));
     SlowdownLimits lenient = SlowdownLimits.parse("write=1.5", FUNCTIONS);
-    SlowdownLimits strict = new SlowdownLimits(lenient.most(), true);
+    SlowdownLimits strict = new SlowdownLimits(lenient.maxFactors(), true);
     List<String> b = List.of("b");
 
-    assertThat(lenient.judge(b, noisy, false)).allMatch(SlowdownLimits.Row::notEstablished);
-    assertThat(SlowdownLimits.exitCode(lenient.judge(b, noisy, false))).isEqualTo(ExitCode.VALID);
-    assertThat(SlowdownLimits.roundsToSettle(lenient.judge(b, noisy, false), noisy)).isEmpty();
-    assertThat(SlowdownLimits.exitCode(strict.judge(b, noisy, false))).isEqualTo(ExitCode.UNKNOWN);
-    assertThat(SlowdownLimits.roundsToSettle(strict.judge(b, noisy, false), noisy).orElseThrow())
+    assertThat(lenient.check(b, noisy, false)).allMatch(SlowdownLimits.Row::notEstablished);
+    assertThat(SlowdownLimits.exitCode(lenient.check(b, noisy, false))).isEqualTo(ExitCode.VALID);
+    assertThat(SlowdownLimits.roundsForUndecided(lenient.check(b, noisy, false), noisy)).isEmpty();
+    assertThat(SlowdownLimits.exitCode(strict.check(b, noisy, false))).isEqualTo(ExitCode.UNKNOWN);
+    assertThat(
+            SlowdownLimits.roundsForUndecided(strict.check(b, noisy, false), noisy).orElseThrow())
         .isBetween(4, 24);
-    assertThat(strict.judge(b, steady, false)).noneMatch(SlowdownLimits.Row::notEstablished);
-    assertThat(SlowdownLimits.exitCode(strict.judge(b, steady, false))).isEqualTo(ExitCode.VALID);
+    assertThat(strict.check(b, steady, false)).noneMatch(SlowdownLimits.Row::notEstablished);
+    assertThat(SlowdownLimits.exitCode(strict.check(b, steady, false))).isEqualTo(ExitCode.VALID);
   }
 
   private static ExitCode exitCode(LimitOutcome... outcomes) {

@@ -3,7 +3,7 @@ package dev.faultline.results.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.faultline.results.compare.Slowdown.Question;
+import dev.faultline.results.compare.Slowdown.RatioSample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SlowdownTest {
 
   private static Slowdown of(Double... ratios) {
-    return new Question("b", "a", "write", List.of(ratios)).answer(0.05, 0);
+    return new RatioSample("b", "a", "write", List.of(ratios)).estimate(0.05, 0);
   }
 
   @Test
@@ -53,7 +53,7 @@ class SlowdownTest {
     assertThat(once.factor()).isCloseTo(9, within(1e-9));
     assertThat(once.least()).isNull();
     assertThat(once.wasSlower()).isFalse();
-    assertThat(new Question("b", "a", "write", List.of()).answer(0.05, 0).factor()).isNull();
+    assertThat(new RatioSample("b", "a", "write", List.of()).estimate(0.05, 0).factor()).isNull();
   }
 
   @Test
@@ -61,20 +61,20 @@ class SlowdownTest {
     assertThat(of(1.05, 1.05, 1.051).wasSlower()).isFalse();
   }
 
-  private static final Question STEADY = question(Slowdown.THROUGHPUT, 0.98, 1.10, 1.06);
+  private static final RatioSample STEADY = question(Slowdown.THROUGHPUT, 0.98, 1.10, 1.06);
 
-  private static Question question(String of, Double... ratios) {
-    return new Question("b", "a", of, List.of(ratios));
+  private static RatioSample question(String of, Double... ratios) {
+    return new RatioSample("b", "a", of, List.of(ratios));
   }
 
   @Test
   void aSignificantDifferenceLowersTheCorrectionForTheOthers() {
-    Question reads = question("read", 0.30, 0.32, 0.31);
-    Question writes = question("write", 1.62, 2.11, 1.86);
+    RatioSample reads = question("read", 0.30, 0.32, 0.31);
+    RatioSample writes = question("write", 1.62, 2.11, 1.86);
 
-    assertThat(Slowdown.answer(List.of(STEADY, STEADY, STEADY, writes)).getLast())
+    assertThat(Slowdown.estimate(List.of(STEADY, STEADY, STEADY, writes)).getLast())
         .matches(slowdown -> !slowdown.wasSlower(), "not shown beside three open questions");
-    assertThat(Slowdown.answer(List.of(STEADY, STEADY, reads, writes)).getLast())
+    assertThat(Slowdown.estimate(List.of(STEADY, STEADY, reads, writes)).getLast())
         .matches(Slowdown::wasSlower, "shown beside two");
   }
 
@@ -82,14 +82,14 @@ class SlowdownTest {
   @Test
   void roundsThatAgreeByLuckAtOneFunctionShowNothingWhereTheOthersAreUnsteady() {
     List<Slowdown> answers =
-        Slowdown.answer(
+        Slowdown.estimate(
             List.of(
                 question("read", 0.61, 0.56, 0.40),
                 question("write", 0.49, 0.49, 0.38),
                 question("cas", 0.41, 0.84, 0.44),
                 question(Slowdown.THROUGHPUT, 0.86, 0.49, 0.62)));
 
-    assertThat(answers).noneMatch(Slowdown::excludesChance);
+    assertThat(answers).noneMatch(Slowdown::significant);
   }
 
   /** The same server twice, on a machine whose speed varies by tens of percent. */
@@ -101,7 +101,7 @@ class SlowdownTest {
       int told = 0;
       for (int trial = 0; trial < 4_000; trial++) {
         boolean apart =
-            Slowdown.answer(noise(rounds, random)).stream().anyMatch(Slowdown::excludesChance);
+            Slowdown.estimate(noise(rounds, random)).stream().anyMatch(Slowdown::significant);
         told += apart ? 1 : 0;
       }
       assertThat(told).as("of 4,000 with %s rounds", rounds).isLessThan(80);
@@ -109,10 +109,10 @@ class SlowdownTest {
   }
 
   /** A round that is slow is slow at everything, more or less. */
-  private static List<Question> noise(int rounds, Random random) {
-    List<Question> questions =
+  private static List<RatioSample> noise(int rounds, Random random) {
+    List<RatioSample> questions =
         Stream.of("read", "write", "cas", Slowdown.THROUGHPUT)
-            .map(of -> new Question("b", "a", of, new ArrayList<>()))
+            .map(of -> new RatioSample("b", "a", of, new ArrayList<>()))
             .toList();
     for (int round = 0; round < rounds; round++) {
       double shared = 0.3 * random.nextGaussian();

@@ -244,7 +244,7 @@ class SystemComparisonTest {
     assertThat(settings)
         .containsExactlyInAnyOrder(
             new Setting("nodes", Map.of("a", "3 / 5", "b", "5"), false),
-            new Setting("fsync", Map.of("a", "yes", "b", SystemComparison.NOT_TOLD), false));
+            new Setting("fsync", Map.of("a", "yes", "b", SystemComparison.UNREPORTED), false));
     assertThat(SystemComparison.of(List.of(first), SlowdownLimits.NONE).settings())
         .allMatch(Setting::same);
   }

@@ -17,7 +17,7 @@ class FailureRateTest {
       FailureRate rate = FailureRate.of(failures, 20);
       for (double bound : new double[] {rate.low(), rate.high()}) {
         double error = Math.sqrt(bound * (1 - bound) / 20);
-        assertThat(Math.abs(rate.share() - bound) / error).isCloseTo(1.96, within(0.1));
+        assertThat(Math.abs(rate.fraction() - bound) / error).isCloseTo(1.96, within(0.1));
       }
     }
     assertThat(FailureRate.of(0, 10)).isEqualTo(new FailureRate(0, 10, 0, 0.278));

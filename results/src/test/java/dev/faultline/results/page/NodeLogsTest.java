@@ -2,7 +2,7 @@ package dev.faultline.results.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.results.WallReading;
+import dev.faultline.results.WallClockAnchor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ class NodeLogsTest {
     Path logs = Files.createDirectories(directory.resolve("n1"));
     Files.writeString(logs.resolve("n1.log"), line.strip() + tail + "\n");
 
-    WallReading clock = new WallReading(Instant.parse("2026-12-20T12:00:00Z"), 0);
+    WallClockAnchor clock = new WallClockAnchor(Instant.parse("2026-12-20T12:00:00Z"), 0);
     List<NodeLogs.Line> lines =
         new NodeLogs(directory, clock).around(List.of("n1"), 1_200_000_000L, 10).lines();
 
@@ -49,7 +49,7 @@ class NodeLogsTest {
     log("n1", "12:00:01.000 early\n12:00:05.100 crash\n  at Node.java\n12:00:09.000 late\n");
     log("n2", "no timestamp\n12:00:04.900 elected\n");
     NodeLogs logs =
-        new NodeLogs(directory, new WallReading(Instant.parse("2026-12-20T12:00:00Z"), 0));
+        new NodeLogs(directory, new WallClockAnchor(Instant.parse("2026-12-20T12:00:00Z"), 0));
 
     NodeLogs.Excerpt near = logs.around(List.of("n1", "n2"), 5_000_000_000L, 3);
 

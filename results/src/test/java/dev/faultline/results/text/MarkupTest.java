@@ -21,7 +21,7 @@ class MarkupTest {
 
   @Test
   void coloursTheWordsOfVerdictsAlone() {
-    assertThat(new ScreenStyle(80, true).paint("INVALID 1, VALID 2, INVALIDATED"))
+    assertThat(new ScreenStyle(80, true).colourVerdicts("INVALID 1, VALID 2, INVALIDATED"))
         .isEqualTo("\u001b[1;31mINVALID\u001b[0m 1, \u001b[1;32mVALID\u001b[0m 2, INVALIDATED");
   }
 }

@@ -23,9 +23,9 @@ class ScreenTextTest {
 
   @Test
   void listsWordsAsASentenceDoes() {
-    assertThat(ScreenText.listed(List.of())).isEmpty();
-    assertThat(ScreenText.listed(List.of("kill"))).isEqualTo("kill");
-    assertThat(ScreenText.listed(List.of("kill", "pause", "slow")))
+    assertThat(ScreenText.joinWithAnd(List.of())).isEmpty();
+    assertThat(ScreenText.joinWithAnd(List.of("kill"))).isEqualTo("kill");
+    assertThat(ScreenText.joinWithAnd(List.of("kill", "pause", "slow")))
         .isEqualTo("kill, pause and slow");
   }
 
@@ -37,17 +37,17 @@ class ScreenTextTest {
 
   @Test
   void keepsTogetherWhatIsMarked() {
-    String text = "broken by " + ScreenText.unbroken("2 kills");
+    String text = "broken by " + ScreenText.nonBreaking("2 kills");
 
     assertThat(ScreenText.wrap("", text, 12)).containsExactly("broken by", "2 kills");
-    assertThat(ScreenText.plain(text)).isEqualTo("broken by 2 kills");
+    assertThat(ScreenText.withPlainSpaces(text)).isEqualTo("broken by 2 kills");
   }
 
   @Test
   void breaksLongWordsOnlyOnRequest() {
     assertThat(ScreenText.wrap("", "see results/runs/latest now", 10))
         .containsExactly("see", "results/runs/latest", "now");
-    assertThat(ScreenText.cut("see results/runs/latest now", 10))
+    assertThat(ScreenText.hardWrap("see results/runs/latest now", 10))
         .containsExactly("see", "results/ru", "ns/latest", "now");
   }
 
@@ -70,15 +70,15 @@ class ScreenTextTest {
 
   @Test
   void breaksWhatBelongsTogetherIfALineHasNoRoomForIt() {
-    assertThat(ScreenText.wrap("", ScreenText.unbroken("after kill 1.2 s"), 10))
+    assertThat(ScreenText.wrap("", ScreenText.nonBreaking("after kill 1.2 s"), 10))
         .containsExactly("after kill", "1.2 s");
   }
 
   @Test
   void countsColumnsAsATerminalDoes() {
-    assertThat(ScreenText.columns("nacht")).isEqualTo(5);
-    assertThat(ScreenText.columns("ü")).isEqualTo(1);
-    assertThat(ScreenText.columns("夜間")).isEqualTo(4);
-    assertThat(ScreenText.columns("e\u0301")).isEqualTo(1);
+    assertThat(ScreenText.displayWidth("nacht")).isEqualTo(5);
+    assertThat(ScreenText.displayWidth("ü")).isEqualTo(1);
+    assertThat(ScreenText.displayWidth("夜間")).isEqualTo(4);
+    assertThat(ScreenText.displayWidth("e\u0301")).isEqualTo(1);
   }
 }

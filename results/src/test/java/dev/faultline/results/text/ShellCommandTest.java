@@ -18,9 +18,10 @@ class ShellCommandTest {
   void namesWhatLiesBelowTheWorkingDirectoryFromThere() {
     Path here = Path.of("").toAbsolutePath();
 
-    assertThat(ShellCommand.portable(here.resolve("results/runs/a"))).isEqualTo("results/runs/a");
-    assertThat(ShellCommand.portable(Path.of("results/runs/a"))).isEqualTo("results/runs/a");
-    assertThat(ShellCommand.portable(Path.of("../elsewhere"))).isEqualTo("../elsewhere");
-    assertThat(ShellCommand.portable(here)).isEqualTo(here.toString());
+    assertThat(ShellCommand.portablePath(here.resolve("results/runs/a")))
+        .isEqualTo("results/runs/a");
+    assertThat(ShellCommand.portablePath(Path.of("results/runs/a"))).isEqualTo("results/runs/a");
+    assertThat(ShellCommand.portablePath(Path.of("../elsewhere"))).isEqualTo("../elsewhere");
+    assertThat(ShellCommand.portablePath(here)).isEqualTo(here.toString());
   }
 }

@@ -38,7 +38,7 @@ class TerminalWriterTest {
 
   @Test
   void keepsColouredVerdictsOnlyWhenColourIsEnabled() {
-    String painted = new ScreenStyle(80, true).paint("INVALID 1, VALID 2");
+    String painted = new ScreenStyle(80, true).colourVerdicts("INVALID 1, VALID 2");
     writer(true).print(painted + " \u001b[8mHIDDEN\u001b[0m\n");
     writer(false).print(painted);
     assertThat(terminal).hasToString(painted + " HIDDEN\nINVALID 1, VALID 2");

@@ -25,7 +25,7 @@ class TextTableTest {
 
   @Test
   void sideBySideACellGoesOnInTheLineBelow() {
-    SideBySide<String> table = new SideBySide<>(List.of("raft", "etcd"), name -> name);
+    SideBySideTable<String> table = new SideBySideTable<>(List.of("raft", "etcd"), name -> name);
     table.section("figures");
     table.row("ok", name -> name.equals("raft") ? "1" : "a cell that goes on in the line below it");
     table.section("not on a screen", false);

@@ -66,14 +66,14 @@ public record RangeTransaction(List<Step> steps, boolean serializableReads)
 
     @Override
     public Json json() {
-      return returning(Json.NULL);
+      return completionJson(Json.NULL);
     }
 
     /**
      * Returns the JSON form for a completion event, in which each of {@code rows} is a key and its
      * value.
      */
-    public Json returning(Json rows) {
+    public Json completionJson(Json rows) {
       return Json.array(Json.of("scan"), Json.array(Json.of(from()), Json.of(to)), rows);
     }
   }

@@ -6,7 +6,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.StoredOperation;
-import dev.faultline.workloads.coordination.LockOperation.Possession;
+import dev.faultline.workloads.coordination.LockOperation.Ownership;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Invocation;
@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  * and then repeatedly acquires the lock or leadership, writes a few times, and releases it.
  *
  * @param ttlSeconds the time to live of the lease
- * @param sleepersInHundred the percentage of holders that stall for longer than the TTL
- * @param askedNanos the invocation time of the operation in flight
+ * @param stallPercent the percentage of holders that stall for longer than the TTL
+ * @param invokedNanos the invocation time of the operation in flight
  */
 record ExclusiveResourceClient(
-    ExclusiveResource custody,
+    ExclusiveResource resource,
     int ttlSeconds,
-    int sleepersInHundred,
+    int stallPercent,
     String key,
-    long askedNanos,
+    long invokedNanos,
     State state)
     implements Generator {
 
@@ -45,27 +45,27 @@ record ExclusiveResourceClient(
    */
   record ExclusiveResource(
       BiFunction<String, Long, Operation> acquire,
-      BiFunction<String, Possession, Operation> write,
-      BiFunction<String, Possession, Operation> release) {}
+      BiFunction<String, Ownership, Operation> write,
+      BiFunction<String, Ownership, Operation> release) {}
 
   /**
    * A process's own view of what it holds.
    *
    * @param lease its lease, or null if it has none
    * @param held the lock or leadership that it holds, or null
-   * @param writes the number of writes that it will make before releasing
-   * @param sleepAfter the number of writes after which it stalls; 0 if it does not stall
+   * @param plannedWrites the number of writes that it will make before releasing
+   * @param stallAfterWrites the number of writes after which it stalls; 0 if it does not stall
    * @param idleUntilNanos when its pause ends or ended; 0 if it has not paused. After a pause it
    *     continues as if no time had passed.
    */
   record State(
       @Nullable Lease lease,
-      @Nullable Possession held,
-      int writes,
-      int sleepAfter,
+      @Nullable Ownership held,
+      int plannedWrites,
+      int stallAfterWrites,
       long idleUntilNanos) {
 
-    static final State NOTHING = new State(null, null, 0, 0, 0);
+    static final State INITIAL = new State(null, null, 0, 0, 0);
   }
 
   /**
@@ -73,34 +73,36 @@ record ExclusiveResourceClient(
    *
    * @param ttlNanos the time to live
    * @param renewedNanos when the process requested the last successful renewal
-   * @param dueNanos when it will request the next renewal
+   * @param renewalDueNanos when it will request the next renewal
    */
-  record Lease(long id, long ttlNanos, long renewedNanos, long dueNanos) {
+  record Lease(long id, long ttlNanos, long renewedNanos, long renewalDueNanos) {
 
     /**
      * The fraction of the TTL for which a lease is trusted. The margin allows for clock drift and
      * for the time that work takes.
      */
-    private static final double TRUSTED_SHARE = 0.75;
+    private static final double TRUSTED_TTL_FRACTION = 0.75;
 
-    private static final double EARLIEST_SHARE = 0.3;
+    private static final double MIN_RENEWAL_FRACTION = 0.3;
 
     /**
      * The latest renewal, as a fraction of the TTL. Above 1 so that some renewals race with the
      * expiry.
      */
-    private static final double LATEST_SHARE = 1.05;
+    private static final double MAX_RENEWAL_FRACTION = 1.05;
 
-    static Lease renewed(long id, Outcome.Ok answer, long askedNanos, RandomGenerator random) {
+    static Lease renewed(long id, Outcome.Ok response, long invokedNanos, RandomGenerator random) {
       long ttlNanos =
-          answer.value() instanceof Json.Int(long seconds) ? TimeUnit.SECONDS.toNanos(seconds) : 0;
-      double share = random.nextDouble(EARLIEST_SHARE, LATEST_SHARE);
-      return new Lease(id, ttlNanos, askedNanos, askedNanos + (long) (share * ttlNanos));
+          response.value() instanceof Json.Int(long seconds)
+              ? TimeUnit.SECONDS.toNanos(seconds)
+              : 0;
+      double fraction = random.nextDouble(MIN_RENEWAL_FRACTION, MAX_RENEWAL_FRACTION);
+      return new Lease(id, ttlNanos, invokedNanos, invokedNanos + (long) (fraction * ttlNanos));
     }
 
     /** Reports whether the process may still assume that the lease has not expired. */
     boolean isTrusted(long nowNanos) {
-      return nowNanos < renewedNanos + (long) (TRUSTED_SHARE * ttlNanos);
+      return nowNanos < renewedNanos + (long) (TRUSTED_TTL_FRACTION * ttlNanos);
     }
   }
 
@@ -108,23 +110,23 @@ record ExclusiveResourceClient(
    * The percentage of processes that idle after obtaining a lease, for at least {@code
    * SHORTEST_IDLENESS} of its TTL.
    */
-  private static final int IDLE_IN_HUNDRED = 30;
+  private static final int IDLE_PERCENT = 30;
 
-  private static final double SHORTEST_IDLENESS = 0.5;
+  private static final double MIN_IDLE_TTL_FRACTION = 0.5;
 
   private static final int MAX_WRITES = 6;
 
   /** The shortest and longest stall of a holder, in multiples of the TTL. */
-  private static final double SHORTEST_SLEEP = 1.5;
+  private static final double MIN_STALL_TTLS = 1.5;
 
-  private static final double LONGEST_SLEEP = 3;
+  private static final double MAX_STALL_TTLS = 3;
 
   /** The error codes of operations that never reached a node. */
-  private static final List<String> UNHEARD = List.of("not-connected", "not-sent");
+  private static final List<String> UNSENT_ERROR_CODES = List.of("not-connected", "not-sent");
 
   ExclusiveResourceClient(
-      ExclusiveResource custody, int ttlSeconds, int sleepersInHundred, String key) {
-    this(custody, ttlSeconds, sleepersInHundred, key, 0, State.NOTHING);
+      ExclusiveResource resource, int ttlSeconds, int stallPercent, String key) {
+    this(resource, ttlSeconds, stallPercent, key, 0, State.INITIAL);
   }
 
   @Override
@@ -140,18 +142,19 @@ record ExclusiveResourceClient(
 
   private Operation operation(long now) {
     Lease lease = state.lease();
-    Possession held = state.held();
+    Ownership held = state.held();
     if (lease == null) {
       return new LockOperation.Grant(key, ttlSeconds);
     }
-    boolean isDue = now >= lease.dueNanos() || (held != null && !lease.isTrusted(now));
+    boolean isDue = now >= lease.renewalDueNanos() || (held != null && !lease.isTrusted(now));
     if (isDue && state.idleUntilNanos() == 0) {
       return new LockOperation.Renew(key, lease.id());
     }
     if (held == null) {
-      return custody.acquire().apply(key, lease.id());
+      return resource.acquire().apply(key, lease.id());
     }
-    return (held.written() < state.writes() ? custody.write() : custody.release()).apply(key, held);
+    return (held.writeCount() < state.plannedWrites() ? resource.write() : resource.release())
+        .apply(key, held);
   }
 
   @Override
@@ -159,66 +162,70 @@ record ExclusiveResourceClient(
     return switch (event) {
       case OperationEvent.Invoked invoked -> with(invoked.timeNanos(), state);
       case OperationEvent.Completed completed ->
-          with(askedNanos, after(completed, context.random()));
+          with(invokedNanos, stateAfter(completed, context.random()));
     };
   }
 
-  private ExclusiveResourceClient with(long asked, State next) {
-    return new ExclusiveResourceClient(custody, ttlSeconds, sleepersInHundred, key, asked, next);
+  private ExclusiveResourceClient with(long newInvokedNanos, State next) {
+    return new ExclusiveResourceClient(
+        resource, ttlSeconds, stallPercent, key, newInvokedNanos, next);
   }
 
-  private State after(OperationEvent.Completed completed, RandomGenerator random) {
+  private State stateAfter(OperationEvent.Completed completed, RandomGenerator random) {
     return switch (completed.outcome()) {
       case Outcome.Ok ok -> afterSuccess(completed, ok, random);
-      case Outcome.Fail(OperationError error) when isNoLoss(completed.operation(), error) -> state;
-      case Outcome unused -> State.NOTHING;
+      case Outcome.Fail(OperationError error) when preservesState(completed.operation(), error) ->
+          state;
+      case Outcome unused -> State.INITIAL;
     };
   }
 
   private State afterSuccess(
       OperationEvent.Completed completed, Outcome.Ok ok, RandomGenerator random) {
     Lease lease = state.lease();
-    Possession held = state.held();
+    Ownership held = state.held();
     if (lease == null) {
-      return granted(ok, random);
+      return afterGrant(ok, random);
     }
     if (completed.operation() instanceof LockOperation.Renew) {
-      Lease renewed = Lease.renewed(lease.id(), ok, askedNanos, random);
-      return new State(renewed, held, state.writes(), state.sleepAfter(), state.idleUntilNanos());
+      Lease renewed = Lease.renewed(lease.id(), ok, invokedNanos, random);
+      return new State(
+          renewed, held, state.plannedWrites(), state.stallAfterWrites(), state.idleUntilNanos());
     }
     if (held == null) {
-      return got(lease, ok, random);
+      return afterAcquire(lease, ok, random);
     }
-    return held.written() < state.writes()
-        ? used(lease, held, completed.timeNanos(), random)
+    return held.writeCount() < state.plannedWrites()
+        ? afterWrite(lease, held, completed.timeNanos(), random)
         : new State(lease, null, 0, 0, 0);
   }
 
-  private State granted(Outcome.Ok ok, RandomGenerator random) {
+  private State afterGrant(Outcome.Ok ok, RandomGenerator random) {
     long id = resultField(ok, LockOperation.LEASE) instanceof Json.Int(long number) ? number : 0;
-    Lease lease = Lease.renewed(id, ok, askedNanos, random);
-    double idle = random.nextDouble(SHORTEST_IDLENESS, 1) * lease.ttlNanos();
-    boolean isIdle = random.nextInt(100) < IDLE_IN_HUNDRED;
-    return new State(lease, null, 0, 0, isIdle ? askedNanos + (long) idle : 0);
+    Lease lease = Lease.renewed(id, ok, invokedNanos, random);
+    double idle = random.nextDouble(MIN_IDLE_TTL_FRACTION, 1) * lease.ttlNanos();
+    boolean isIdle = random.nextInt(100) < IDLE_PERCENT;
+    return new State(lease, null, 0, 0, isIdle ? invokedNanos + (long) idle : 0);
   }
 
-  private State got(Lease lease, Outcome.Ok ok, RandomGenerator random) {
+  private State afterAcquire(Lease lease, Outcome.Ok ok, RandomGenerator random) {
     String name =
         resultField(ok, LockOperation.STORE_KEY) instanceof Json.Text(String it) ? it : key;
     long token = ok.value() instanceof Json.Int(long number) ? number : 0;
-    int writes = random.nextInt(2, MAX_WRITES + 1);
-    boolean sleeps = random.nextInt(100) < sleepersInHundred;
-    int sleepAfter = sleeps ? random.nextInt(1, writes) : 0;
-    return new State(lease, new Possession(lease.id(), name, token, 0), writes, sleepAfter, 0);
+    int plannedWrites = random.nextInt(2, MAX_WRITES + 1);
+    boolean stalls = random.nextInt(100) < stallPercent;
+    int stallAfterWrites = stalls ? random.nextInt(1, plannedWrites) : 0;
+    return new State(
+        lease, new Ownership(lease.id(), name, token, 0), plannedWrites, stallAfterWrites, 0);
   }
 
-  private State used(Lease lease, Possession held, long nowNanos, RandomGenerator random) {
-    int written = held.written() + 1;
-    double sleep = random.nextDouble(SHORTEST_SLEEP, LONGEST_SLEEP) * lease.ttlNanos();
+  private State afterWrite(Lease lease, Ownership held, long nowNanos, RandomGenerator random) {
+    int written = held.writeCount() + 1;
+    double stallNanos = random.nextDouble(MIN_STALL_TTLS, MAX_STALL_TTLS) * lease.ttlNanos();
     long idleUntil =
-        written == state.sleepAfter() ? nowNanos + (long) sleep : state.idleUntilNanos();
-    Possession used = new Possession(lease.id(), held.storeKey(), held.token(), written);
-    return new State(lease, used, state.writes(), state.sleepAfter(), idleUntil);
+        written == state.stallAfterWrites() ? nowNanos + (long) stallNanos : state.idleUntilNanos();
+    Ownership updated = new Ownership(lease.id(), held.storeKey(), held.token(), written);
+    return new State(lease, updated, state.plannedWrites(), state.stallAfterWrites(), idleUntil);
   }
 
   private static @Nullable Json resultField(Outcome.Ok ok, String name) {
@@ -229,13 +236,13 @@ record ExclusiveResourceClient(
    * Reports whether the process keeps its state after this failure. A process that has lost its
    * lease, or is unsure what it holds, starts over with a new lease.
    */
-  private static boolean isNoLoss(Operation operation, OperationError error) {
-    return UNHEARD.contains(error.code())
+  private static boolean preservesState(Operation operation, OperationError error) {
+    return UNSENT_ERROR_CODES.contains(error.code())
         || switch (operation) {
           case Operation.Write unused -> true;
           case StoredOperation unused -> !error.code().equals(FencingChecker.REFUSED);
           case LockOperation.Renew unused when !error.definite() -> true;
-          default -> error.code().equals(LockOperation.TAKEN);
+          default -> error.code().equals(LockOperation.LOCK_HELD);
         };
   }
 }

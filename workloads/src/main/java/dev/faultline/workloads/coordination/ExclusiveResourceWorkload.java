@@ -3,7 +3,7 @@ package dev.faultline.workloads.coordination;
 import dev.faultline.checkers.coordination.ElectionChecker;
 import dev.faultline.checkers.coordination.FencingChecker;
 import dev.faultline.checkers.coordination.LockChecker;
-import dev.faultline.checkers.coordination.Vocabulary;
+import dev.faultline.checkers.coordination.LockFunctions;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.FinalReads;
@@ -27,17 +27,17 @@ import java.util.Set;
 /** The lock, fenced-lock and leader election workloads. See the package documentation. */
 public final class ExclusiveResourceWorkload {
 
-  private static final String UNUSED = "the workload has no locks";
+  private static final String INAPPLICABLE_REASON = "the workload has no locks";
 
-  private static final Option<Boolean> WAITS =
+  private static final Option<Boolean> USE_LOCK_SERVICE =
       new Option<>(
           "locking",
           "WAY",
           "service",
           "How clients acquire locks: service (etcd's lock API) or recipe (a transaction that creates the lock's key).",
-          UNUSED,
-          ExclusiveResourceWorkload::waits,
-          waits -> waits ? "service" : "recipe");
+          INAPPLICABLE_REASON,
+          ExclusiveResourceWorkload::parseLockingMode,
+          useLockService -> useLockService ? "service" : "recipe");
 
   private static final Option<Integer> TTL =
       Option.number(
@@ -48,12 +48,12 @@ public final class ExclusiveResourceWorkload {
           1,
           3_600);
 
-  private static final Option<Integer> SLEEPERS =
+  private static final Option<Integer> STALL_PERCENT =
       Option.number(
           "sleepers",
           "20",
           "Percentage of lock holders that stall until their lease has expired and then continue, as after a long GC pause.",
-          UNUSED,
+          INAPPLICABLE_REASON,
           0,
           100);
 
@@ -74,22 +74,22 @@ public final class ExclusiveResourceWorkload {
           "election",
           "Elect leaders that publish values. Checks that there is one leader at a time, that observers see its latest value, and that a dead leader is replaced.",
           List.of(Option.KEYS, TTL),
-          chosen -> election(chosen.of(Option.KEYS), chosen.of(TTL)));
+          options -> election(options.of(Option.KEYS), options.of(TTL)));
 
-  private static final ExclusiveResource OFFICE =
+  private static final ExclusiveResource LEADERSHIP =
       new ExclusiveResource(
           LockOperation.Campaign::new, LockOperation.Proclaim::new, LockOperation.Resign::new);
 
-  private static final int SLEEPING_LEADERS_IN_HUNDRED = 10;
+  private static final int STALLED_LEADER_PERCENT = 10;
 
   /**
    * How long a leader's lease may outlive its TTL. The cluster may notice the expiry late, or may
    * have elected a new leader of its own, which restarts lease timers.
    */
-  private static final int SECONDS_BEYOND_LEASE = 13;
+  private static final int LEASE_GRACE_SECONDS = 13;
 
   /** The limit on the final phase, to which a run allows at most one minute. */
-  private static final int MAX_SECONDS = 55;
+  private static final int MAX_FINAL_PHASE_SECONDS = 55;
 
   /** The part of the final phase that remains if the final reads reach their own limit. */
   private static final int MAX_HANDOVER_SECONDS = 20;
@@ -102,12 +102,12 @@ public final class ExclusiveResourceWorkload {
 
   private ExclusiveResourceWorkload() {}
 
-  private static boolean waits(String way) {
-    return switch (way) {
+  private static boolean parseLockingMode(String mode) {
+    return switch (mode) {
       case "service" -> true;
       case "recipe" -> false;
       default ->
-          throw new IllegalArgumentException("'" + way + "' is not valid; use service or recipe");
+          throw new IllegalArgumentException("'" + mode + "' is not valid; use service or recipe");
     };
   }
 
@@ -115,12 +115,12 @@ public final class ExclusiveResourceWorkload {
     return new WorkloadFactory(
         name,
         description,
-        List.of(Option.KEYS, WAITS, TTL, SLEEPERS),
-        chosen -> lock(name, chosen, fenced));
+        List.of(Option.KEYS, USE_LOCK_SERVICE, TTL, STALL_PERCENT),
+        options -> lock(name, options, fenced));
   }
 
-  private static Workload lock(String name, Option.Values chosen, boolean fenced) {
-    Vocabulary words = fenced ? Vocabulary.FENCED_LOCK : Vocabulary.LOCK;
+  private static Workload lock(String name, Option.Values options, boolean fenced) {
+    LockFunctions vocabulary = fenced ? LockFunctions.FENCED_LOCK : LockFunctions.LOCK;
     Set<Class<? extends Operation>> needs = new LinkedHashSet<>(List.of(Operation.Read.class));
     needs.add(fenced ? LockOperation.FencedAcquire.class : LockOperation.Acquire.class);
     needs.add(fenced ? StoredOperation.class : Operation.Write.class);
@@ -128,29 +128,34 @@ public final class ExclusiveResourceWorkload {
         name,
         needs,
         List.of(
-            Vocabulary.GRANT,
-            Vocabulary.RENEW,
-            words.acquire(),
-            words.write(),
-            words.release(),
-            Vocabulary.READ),
+            LockFunctions.GRANT,
+            LockFunctions.RENEW,
+            vocabulary.acquire(),
+            vocabulary.write(),
+            vocabulary.release(),
+            LockFunctions.READ),
         fenced ? FencingChecker.NAME : LockChecker.NAME,
         !fenced, // Lease expiry depends on the leader's clock; fencing tokens do not.
-        (nodes, concurrency) -> locking(chosen, fenced, concurrency),
+        (nodes, concurrency) -> lockMainPhase(options, fenced, concurrency),
         (nodes, keys) ->
-            FinalReads.throughEach(nodes.size(), keys.stream().map(Operation.Read::new).toList())
-                .then(handover(locks(chosen, fenced), LOCK_KEY + 0, chosen.of(TTL), nodes.size())));
+            FinalReads.onEachNode(nodes.size(), keys.stream().map(Operation.Read::new).toList())
+                .then(
+                    handover(
+                        lockResource(options, fenced),
+                        LOCK_KEY + 0,
+                        options.of(TTL),
+                        nodes.size())));
   }
 
-  private static ExclusiveResource locks(Option.Values chosen, boolean fenced) {
-    boolean waits = chosen.of(WAITS);
+  private static ExclusiveResource lockResource(Option.Values options, boolean fenced) {
+    boolean useLockService = options.of(USE_LOCK_SERVICE);
     return fenced
         ? new ExclusiveResource(
-            (key, lease) -> new LockOperation.FencedAcquire(key, lease, waits),
+            (key, lease) -> new LockOperation.FencedAcquire(key, lease, useLockService),
             (key, lock) -> fencedWrite(key, lock.token()),
             LockOperation.Release::new)
         : new ExclusiveResource(
-            (key, lease) -> new LockOperation.Acquire(key, lease, waits),
+            (key, lease) -> new LockOperation.Acquire(key, lease, useLockService),
             (key, lock) -> new Operation.Write(key, lock.token()),
             LockOperation.Release::new);
   }
@@ -169,57 +174,58 @@ public final class ExclusiveResourceWorkload {
         Generators.eachProcess(new ExclusiveResourceClient(resource, ttlSeconds, 0, key))
             .limitOk(
                 1,
-                done ->
-                    done instanceof LockOperation.Release || done instanceof LockOperation.Resign);
+                operation ->
+                    operation instanceof LockOperation.Release
+                        || operation instanceof LockOperation.Resign);
     return Generators.eachThread(once)
         .stagger(HANDOVER_RATE)
         .onThreads(thread -> thread < nodes)
         .timeLimit(
-            Duration.ofSeconds(Math.min(ttlSeconds + SECONDS_BEYOND_LEASE, MAX_HANDOVER_SECONDS)));
+            Duration.ofSeconds(Math.min(ttlSeconds + LEASE_GRACE_SECONDS, MAX_HANDOVER_SECONDS)));
   }
 
-  private static Generator locking(Option.Values chosen, boolean fenced, int concurrency) {
-    Option.requireThreads(chosen.of(Option.KEYS), concurrency);
-    ExclusiveResource locks = locks(chosen, fenced);
+  private static Generator lockMainPhase(Option.Values options, boolean fenced, int concurrency) {
+    Option.requireThreads(options.of(Option.KEYS), concurrency);
+    ExclusiveResource locks = lockResource(options, fenced);
     return Generators.perKey(
-        chosen.of(Option.KEYS),
+        options.of(Option.KEYS),
         (number, unused) ->
             Generators.eachProcess(
                 new ExclusiveResourceClient(
-                    locks, chosen.of(TTL), chosen.of(SLEEPERS), LOCK_KEY + number)));
+                    locks, options.of(TTL), options.of(STALL_PERCENT), LOCK_KEY + number)));
   }
 
   private static Workload election(int elections, int ttlSeconds) {
-    Vocabulary words = Vocabulary.ELECTION;
+    LockFunctions vocabulary = LockFunctions.ELECTION;
     return new StandardWorkload(
         "election",
         Set.of(LockOperation.Campaign.class),
         List.of(
-            Vocabulary.GRANT,
-            Vocabulary.RENEW,
-            words.acquire(),
-            words.write(),
-            words.release(),
-            Vocabulary.OBSERVE,
-            Vocabulary.TAKE_OVER),
+            LockFunctions.GRANT,
+            LockFunctions.RENEW,
+            vocabulary.acquire(),
+            vocabulary.write(),
+            vocabulary.release(),
+            LockFunctions.OBSERVE,
+            LockFunctions.TAKE_OVER),
         ElectionChecker.NAME,
         true, // Lease expiry depends on the leader's clock.
-        (nodes, concurrency) -> electing(elections, ttlSeconds, concurrency),
+        (nodes, concurrency) -> electionMainPhase(elections, ttlSeconds, concurrency),
         (nodes, keys) ->
-            FinalReads.throughEach(
+            FinalReads.onEachNode(
                     nodes.size(),
                     keys.stream().map(key -> new LockOperation.TakeOver(key, ttlSeconds)).toList(),
-                    ttlSeconds + SECONDS_BEYOND_LEASE, // Each attempt takes about a second.
-                    Duration.ofSeconds(2 * ttlSeconds + 2 * SECONDS_BEYOND_LEASE))
-                .then(handover(OFFICE, ELECTION_KEY + 0, ttlSeconds, nodes.size()))
-                .timeLimit(Duration.ofSeconds(MAX_SECONDS)));
+                    ttlSeconds + LEASE_GRACE_SECONDS, // Each attempt takes about a second.
+                    Duration.ofSeconds(2 * ttlSeconds + 2 * LEASE_GRACE_SECONDS))
+                .then(handover(LEADERSHIP, ELECTION_KEY + 0, ttlSeconds, nodes.size()))
+                .timeLimit(Duration.ofSeconds(MAX_FINAL_PHASE_SECONDS)));
   }
 
   /**
    * Returns the main phase of the election workload. In each group of two or more threads, one
    * observes the leader and the others are candidates.
    */
-  private static Generator electing(int elections, int ttlSeconds, int concurrency) {
+  private static Generator electionMainPhase(int elections, int ttlSeconds, int concurrency) {
     Option.requireThreads(elections, concurrency);
     return Generators.perKey(
         elections,
@@ -227,8 +233,7 @@ public final class ExclusiveResourceWorkload {
           String key = ELECTION_KEY + number;
           Generator candidates =
               Generators.eachProcess(
-                  new ExclusiveResourceClient(
-                      OFFICE, ttlSeconds, SLEEPING_LEADERS_IN_HUNDRED, key));
+                  new ExclusiveResourceClient(LEADERSHIP, ttlSeconds, STALLED_LEADER_PERCENT, key));
           return concurrency / elections > 1
               ? Generators.reserve(1, Generators.draw(unused2 -> new LockOperation.Observe(key)))
                   .rest(candidates)
@@ -241,11 +246,11 @@ public final class ExclusiveResourceWorkload {
    */
   private static Operation fencedWrite(String key, long token) {
     return ObjectOperation.change(
-        Vocabulary.FENCED_LOCK.write(),
+        LockFunctions.FENCED_LOCK.write(),
         key,
         Json.of(token),
-        held -> {
-          long highest = held.isEmpty() ? 0 : Long.parseLong(held);
+        storedToken -> {
+          long highest = storedToken.isEmpty() ? 0 : Long.parseLong(storedToken);
           return token < highest
               ? new Effect.Refused(
                   new OperationError(

@@ -1,6 +1,6 @@
 package dev.faultline.workloads.coordination;
 
-import dev.faultline.checkers.coordination.Vocabulary;
+import dev.faultline.checkers.coordination.LockFunctions;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.client.Operation;
 
@@ -20,7 +20,7 @@ public sealed interface LockOperation extends Operation.Other {
   String STORE_KEY = "storeKey";
 
   /** The error code for a lock that another client holds. The failing client keeps its lease. */
-  String TAKEN = Vocabulary.TAKEN;
+  String LOCK_HELD = LockFunctions.TAKEN;
 
   /** The error code for a client whose lease no longer exists. */
   String LEASE_ENDED = "lease-ended";
@@ -30,9 +30,9 @@ public sealed interface LockOperation extends Operation.Other {
    *
    * @param storeKey the key that represents it in the store
    * @param token the token returned when it was acquired
-   * @param written the number of writes made while holding it
+   * @param writeCount the number of writes made while holding it
    */
-  record Possession(long lease, String storeKey, long token, int written) {}
+  record Ownership(long lease, String storeKey, long token, int writeCount) {}
 
   /** Obtains a lease. The result is its time to live, and the metadata contains its ID. */
   record Grant(String key, long ttlSeconds) implements LockOperation {}
@@ -46,16 +46,16 @@ public sealed interface LockOperation extends Operation.Other {
   /**
    * Acquires a lock. The result is a number that is unique to this holder.
    *
-   * @param waits whether to queue for the lock, if the store offers the choice; otherwise the
+   * @param blocking whether to queue for the lock, if the store offers the choice; otherwise the
    *     client tries again later
    */
-  record Acquire(String key, long lease, boolean waits) implements LockOperation {}
+  record Acquire(String key, long lease, boolean blocking) implements LockOperation {}
 
   /** Acquires a lock. The result is a fencing token, greater than that of every previous holder. */
-  record FencedAcquire(String key, long lease, boolean waits) implements LockOperation {}
+  record FencedAcquire(String key, long lease, boolean blocking) implements LockOperation {}
 
   /** Releases a lock, if the process still holds it. */
-  record Release(String key, Possession lock) implements LockOperation {}
+  record Release(String key, Ownership lock) implements LockOperation {}
 
   /**
    * Campaigns for leadership. The result is a token, as for locks. A new leader's initial value is
@@ -64,10 +64,10 @@ public sealed interface LockOperation extends Operation.Other {
   record Campaign(String key, long lease) implements LockOperation {}
 
   /** Publishes the leader's next value. The result is the leader's token and that value. */
-  record Proclaim(String key, Possession office) implements LockOperation {}
+  record Proclaim(String key, Ownership leadership) implements LockOperation {}
 
   /** Resigns leadership. */
-  record Resign(String key, Possession office) implements LockOperation {}
+  record Resign(String key, Ownership leadership) implements LockOperation {}
 
   /**
    * Queries the current leader. The result is its token and its latest value, or null if there is
@@ -84,16 +84,16 @@ public sealed interface LockOperation extends Operation.Other {
   @Override
   default String f() {
     return switch (this) {
-      case Grant unused -> Vocabulary.GRANT;
-      case Renew unused -> Vocabulary.RENEW;
-      case Acquire unused -> Vocabulary.LOCK.acquire();
-      case FencedAcquire unused -> Vocabulary.FENCED_LOCK.acquire();
-      case Release unused -> Vocabulary.LOCK.release();
-      case Campaign unused -> Vocabulary.ELECTION.acquire();
-      case Proclaim unused -> Vocabulary.ELECTION.write();
-      case Resign unused -> Vocabulary.ELECTION.release();
-      case Observe unused -> Vocabulary.OBSERVE;
-      case TakeOver unused -> Vocabulary.TAKE_OVER;
+      case Grant unused -> LockFunctions.GRANT;
+      case Renew unused -> LockFunctions.RENEW;
+      case Acquire unused -> LockFunctions.LOCK.acquire();
+      case FencedAcquire unused -> LockFunctions.FENCED_LOCK.acquire();
+      case Release unused -> LockFunctions.LOCK.release();
+      case Campaign unused -> LockFunctions.ELECTION.acquire();
+      case Proclaim unused -> LockFunctions.ELECTION.write();
+      case Resign unused -> LockFunctions.ELECTION.release();
+      case Observe unused -> LockFunctions.OBSERVE;
+      case TakeOver unused -> LockFunctions.TAKE_OVER;
     };
   }
 
@@ -101,8 +101,8 @@ public sealed interface LockOperation extends Operation.Other {
   default Json value() {
     return switch (this) {
       case Grant(String unused, long ttlSeconds) -> Json.of(ttlSeconds);
-      case Proclaim(String unused, Possession office) ->
-          Json.array(Json.of(office.token()), Json.of(office.written() + 1L));
+      case Proclaim(String unused, Ownership leadership) ->
+          Json.array(Json.of(leadership.token()), Json.of(leadership.writeCount() + 1L));
       default -> Json.NULL;
     };
   }

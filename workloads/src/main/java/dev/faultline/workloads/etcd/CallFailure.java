@@ -61,7 +61,8 @@ public final class CallFailure extends RuntimeException {
 
   /** Returns whether the next call should go over a fresh connection. */
   public boolean requiresReconnect() {
-    boolean broken = status.equals("UNAVAILABLE") && !message().startsWith(SERVER_MESSAGE_PREFIX);
-    return broken || status.equals("DEADLINE_EXCEEDED") || !sent;
+    boolean connectionLost =
+        status.equals("UNAVAILABLE") && !message().startsWith(SERVER_MESSAGE_PREFIX);
+    return connectionLost || status.equals("DEADLINE_EXCEEDED") || !sent;
   }
 }

@@ -29,21 +29,22 @@ public record ChannelWatches(BiFunction<WatchRequest, WatchChannel.Listener, Wat
           .build();
 
   /** Returns the request to watch all keys with {@code prefix}, starting at {@code revision}. */
-  static WatchCreateRequest.Builder create(ByteSequence prefix, long revision, boolean previous) {
+  static WatchCreateRequest.Builder createRequest(
+      ByteSequence prefix, long revision, boolean prevKv) {
     return WatchCreateRequest.newBuilder()
         .setKey(ByteString.copyFrom(prefix.getBytes()))
         .setRangeEnd(ByteString.copyFrom(OptionsUtil.prefixEndOf(prefix).getBytes()))
         .setStartRevision(revision)
-        .setPrevKv(previous);
+        .setPrevKv(prevKv);
   }
 
   @Override
   public Watcher watch(ByteSequence prefix, WatchOption option, Listener listener) {
-    OneWatch watch = new OneWatch(listener);
+    ChannelWatcher watch = new ChannelWatcher(listener);
     watch.channel =
         opener.apply(
             WatchRequest.newBuilder()
-                .setCreateRequest(create(prefix, option.getRevision(), option.isPrevKV()))
+                .setCreateRequest(createRequest(prefix, option.getRevision(), option.isPrevKV()))
                 .build(),
             watch);
     return watch;
@@ -54,13 +55,13 @@ public record ChannelWatches(BiFunction<WatchRequest, WatchChannel.Listener, Wat
     throw new UnsupportedOperationException("request progress on a single watcher instead");
   }
 
-  private static final class OneWatch implements Watcher, WatchChannel.Listener {
+  private static final class ChannelWatcher implements Watcher, WatchChannel.Listener {
 
     private final Listener listener;
     private @Nullable WatchChannel channel;
     private boolean isClosed;
 
-    OneWatch(Listener listener) {
+    ChannelWatcher(Listener listener) {
       this.listener = listener;
     }
 
@@ -70,11 +71,11 @@ public record ChannelWatches(BiFunction<WatchRequest, WatchChannel.Listener, Wat
         return;
       }
       if (response.getCanceled()) {
-        String why = response.getCancelReason();
+        String reason = response.getCancelReason();
         listener.onError(
             response.getCompactRevision() != 0
                 ? EtcdExceptionFactory.newCompactedException(response.getCompactRevision())
-                : EtcdExceptionFactory.newEtcdException(ErrorCode.FAILED_PRECONDITION, why));
+                : EtcdExceptionFactory.newEtcdException(ErrorCode.FAILED_PRECONDITION, reason));
         close();
       } else {
         listener.onNext(new io.etcd.jetcd.watch.WatchResponse(response));

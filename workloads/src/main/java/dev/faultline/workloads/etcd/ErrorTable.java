@@ -23,7 +23,7 @@ import java.util.List;
  *
  * <p>Immutable.
  */
-public record ErrorTable(List<Rule> rows) {
+public record ErrorTable(List<Rule> rules) {
 
   /** The wildcard that matches every status. */
   static final String ANY = "*";
@@ -108,9 +108,14 @@ public record ErrorTable(List<Rule> rows) {
    * @param definite whether the operation had no effect and never will
    */
   public record Rule(
-      String status, String text, boolean unsentOnly, String code, boolean definite, String why) {
+      String status,
+      String text,
+      boolean unsentOnly,
+      String code,
+      boolean definite,
+      String reason) {
 
-    private boolean covers(CallFailure failure) {
+    private boolean matches(CallFailure failure) {
       return (status.equals(ANY) || status.equals(failure.status()))
           && failure.message().contains(text)
           && !(unsentOnly && failure.sent());
@@ -125,7 +130,7 @@ public record ErrorTable(List<Rule> rows) {
   /** Returns the error code and message for {@code failure}, and whether it is definite. */
   public OperationError classify(CallFailure failure) {
     Rule rule =
-        rows.stream().filter(candidate -> candidate.covers(failure)).findFirst().orElseThrow();
+        rules.stream().filter(candidate -> candidate.matches(failure)).findFirst().orElseThrow();
     String detail = failure.message().isEmpty() ? "" : ": " + failure.message();
     return new OperationError(rule.code(), failure.status() + detail, rule.definite());
   }
@@ -142,20 +147,20 @@ public record ErrorTable(List<Rule> rows) {
         : new Outcome.Info(error);
   }
 
-  private static Rule definiteUnsent(String status, String code, String why) {
-    return new Rule(status, "", true, code, true, why + "; no byte of the request was sent");
+  private static Rule definiteUnsent(String status, String code, String reason) {
+    return new Rule(status, "", true, code, true, reason + "; no byte of the request was sent");
   }
 
-  private static Unexplained definite(String status, String text, String code) {
-    return why -> new Rule(status, text, false, code, true, why);
+  private static RuleBuilder definite(String status, String text, String code) {
+    return reason -> new Rule(status, text, false, code, true, reason);
   }
 
-  private static Unexplained indefinite(String status, String text, String code) {
-    return why -> new Rule(status, text, false, code, false, why);
+  private static RuleBuilder indefinite(String status, String text, String code) {
+    return reason -> new Rule(status, text, false, code, false, reason);
   }
 
   /** A builder step that requires each rule to state its reason. */
-  private interface Unexplained {
-    Rule because(String why);
+  private interface RuleBuilder {
+    Rule because(String reason);
   }
 }

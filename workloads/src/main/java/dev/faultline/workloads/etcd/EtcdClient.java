@@ -1,8 +1,8 @@
 package dev.faultline.workloads.etcd;
 
 import static dev.faultline.workloads.etcd.EtcdTransport.bytes;
-import static dev.faultline.workloads.etcd.EtcdTransport.done;
-import static dev.faultline.workloads.etcd.EtcdTransport.refused;
+import static dev.faultline.workloads.etcd.EtcdTransport.definiteFailure;
+import static dev.faultline.workloads.etcd.EtcdTransport.okAtRevision;
 import static dev.faultline.workloads.etcd.EtcdTransport.text;
 
 import dev.faultline.checkers.history.OperationError;
@@ -87,12 +87,13 @@ public final class EtcdClient implements Client {
           etcd.call(client -> client.getKVClient().get(bytes(key))).thenApply(EtcdClient::read);
       case Operation.Write(String key, long value) ->
           etcd.call(client -> client.getKVClient().put(bytes(key), number(value)))
-              .thenApply(done -> done(operation.value(), done.getHeader().getRevision()));
-      case Operation.CompareAndSet swap -> compareAndSet(swap);
+              .thenApply(
+                  response -> okAtRevision(operation.value(), response.getHeader().getRevision()));
+      case Operation.CompareAndSet cas -> compareAndSet(cas);
       case Operation.Transaction transaction -> new EtcdTransaction(transaction).perform(etcd);
       case RangeTransaction transaction -> new EtcdTransaction(transaction).perform(etcd);
       case StoredOperation stored ->
-          GuardedWrite.perform(etcd, stored.storedIn(), false, seen -> write(stored, seen));
+          GuardedWrite.perform(etcd, stored.storedIn(), false, snapshot -> write(stored, snapshot));
       case LockOperation lock -> new EtcdLocks(etcd).perform(lock);
       case RevisionOperation change -> new EtcdRevisions(etcd).perform(change);
       case PaddedChange padded ->
@@ -100,10 +101,10 @@ public final class EtcdClient implements Client {
       case PollWatches poll -> watches.poll(poll);
       case ReadReplica(long revision) -> new EtcdRevisions(etcd).readReplica(revision);
       case EtcdOperation custom when custom.hasOrderedRevision() -> custom.perform(etcd);
-      case EtcdOperation custom -> custom.perform(etcd).thenApply(EtcdClient::unordered);
+      case EtcdOperation custom -> custom.perform(etcd).thenApply(EtcdClient::markUnordered);
       case Operation.Other other ->
           CompletableFuture.completedFuture(
-              refused(
+              definiteFailure(
                   "unsupported", "the etcd client does not support the operation " + other.f()));
     };
   }
@@ -131,10 +132,10 @@ public final class EtcdClient implements Client {
         found == null ? Json.NULL : number(text(found.getValue())), new Json.Obj(meta));
   }
 
-  private CompletionStage<Outcome> compareAndSet(Operation.CompareAndSet swap) {
-    ByteSequence key = bytes(swap.key());
-    Cmp expected = new Cmp(key, Cmp.Op.EQUAL, CmpTarget.value(number(swap.expected())));
-    Op put = Op.put(key, number(swap.newValue()), PutOption.DEFAULT);
+  private CompletionStage<Outcome> compareAndSet(Operation.CompareAndSet cas) {
+    ByteSequence key = bytes(cas.key());
+    Cmp expected = new Cmp(key, Cmp.Op.EQUAL, CmpTarget.value(number(cas.expected())));
+    Op put = Op.put(key, number(cas.newValue()), PutOption.DEFAULT);
     return etcd.call(client ->
             client
                 .getKVClient()
@@ -143,22 +144,22 @@ public final class EtcdClient implements Client {
                 .Then(put)
                 .Else(Op.get(key, GetOption.DEFAULT))
                 .commit())
-        .thenApply(done ->
-            done.isSucceeded()
-                ? done(swap.value(), done.getHeader().getRevision())
-                : mismatch(swap, done));
+        .thenApply(response ->
+            response.isSucceeded()
+                ? okAtRevision(cas.value(), response.getHeader().getRevision())
+                : mismatch(cas, response));
   }
 
-  private static Outcome mismatch(Operation.CompareAndSet swap, TxnResponse response) {
+  private static Outcome mismatch(Operation.CompareAndSet cas, TxnResponse response) {
     List<KeyValue> found = response.getGetResponses().getFirst().getKvs();
-    String held = found.isEmpty() ? "absent" : text(found.getFirst().getValue());
-    return refused(
+    String actual = found.isEmpty() ? "absent" : text(found.getFirst().getValue());
+    return definiteFailure(
         OperationError.COMPARE_FAILED,
-        swap.key() + " was " + held + " at revision " + response.getHeader().getRevision());
+        cas.key() + " was " + actual + " at revision " + response.getHeader().getRevision());
   }
 
   /** Exempts the revision of {@code outcome}, if it has one, from the {@link RevisionOrder}. */
-  private static Outcome unordered(Outcome outcome) {
+  private static Outcome markUnordered(Outcome outcome) {
     return outcome instanceof Outcome.Ok(Json value, Json.Obj meta)
             && meta != null
             && meta.members().containsKey("revision")
@@ -167,20 +168,21 @@ public final class EtcdClient implements Client {
   }
 
   /** A custom workload may give the name of a write to an operation that changes nothing. */
-  private static GuardedWrite write(StoredOperation stored, GuardedWrite.Snapshot seen) {
-    GuardedWrite write = write(stored.on(seen.texts()));
+  private static GuardedWrite write(StoredOperation stored, GuardedWrite.Snapshot snapshot) {
+    GuardedWrite write = write(stored.on(snapshot.values()));
     return write.puts().isEmpty() && RevisionOrder.isWrite(stored.f())
-        ? new GuardedWrite(Map.of(), revision -> unordered(write.outcome().apply(revision)))
+        ? new GuardedWrite(Map.of(), revision -> markUnordered(write.outcome().apply(revision)))
         : write;
   }
 
   private static GuardedWrite write(Effect effect) {
     return switch (effect) {
-      case Effect.Seen(Json value) -> new GuardedWrite(Map.of(), revision -> done(value, revision));
+      case Effect.Seen(Json value) ->
+          new GuardedWrite(Map.of(), revision -> okAtRevision(value, revision));
       case Effect.Refused(var error) ->
           new GuardedWrite(Map.of(), unused -> new Outcome.Fail(error));
       case Effect.Changed(Map<String, String> puts, Json value) ->
-          new GuardedWrite(puts, revision -> done(value, revision));
+          new GuardedWrite(puts, revision -> okAtRevision(value, revision));
     };
   }
 

@@ -1,16 +1,16 @@
 package dev.faultline.workloads.etcd;
 
 import static dev.faultline.workloads.etcd.EtcdTransport.bytes;
-import static dev.faultline.workloads.etcd.EtcdTransport.done;
-import static dev.faultline.workloads.etcd.EtcdTransport.refused;
+import static dev.faultline.workloads.etcd.EtcdTransport.definiteFailure;
+import static dev.faultline.workloads.etcd.EtcdTransport.okAtRevision;
 import static dev.faultline.workloads.etcd.EtcdTransport.text;
 
-import dev.faultline.checkers.coordination.Vocabulary;
+import dev.faultline.checkers.coordination.LockFunctions;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.coordination.LockOperation;
-import dev.faultline.workloads.coordination.LockOperation.Possession;
+import dev.faultline.workloads.coordination.LockOperation.Ownership;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.election.CampaignResponse;
@@ -45,49 +45,52 @@ record EtcdLocks(EtcdTransport etcd) {
                   okWithMeta(granted.getTTL(), LockOperation.LEASE, Json.of(granted.getID())));
       case LockOperation.Renew(String unused, long lease) ->
           etcd.call(client -> client.getLeaseClient().keepAliveOnce(lease))
-              .thenApply(kept -> new Outcome.Ok(Json.of(kept.getTTL()), null));
-      case LockOperation.Acquire(String key, long lease, boolean waits) ->
-          waits
-              ? waitInLine(
+              .thenApply(renewed -> new Outcome.Ok(Json.of(renewed.getTTL()), null));
+      case LockOperation.Acquire(String key, long lease, boolean blocking) ->
+          blocking
+              ? acquireViaService(
                   key,
                   lease,
-                  locked -> held(locked.getHeader().getRevision(), text(locked.getKey())))
-              : make(bytes(lock(key)), lease);
-      case LockOperation.FencedAcquire(String key, long lease, boolean waits) ->
-          waits
-              ? waitInLine(key, lease, locked -> lookUp(text(locked.getKey()), lease))
-              : make(bytes(lock(key)), lease);
-      case LockOperation.Release(String key, Possession lock) -> release(key, lock);
+                  locked -> acquired(locked.getHeader().getRevision(), text(locked.getKey())))
+              : acquireViaRecipe(bytes(lockKey(key)), lease);
+      case LockOperation.FencedAcquire(String key, long lease, boolean blocking) ->
+          blocking
+              ? acquireViaService(
+                  key, lease, locked -> readFencingToken(text(locked.getKey()), lease))
+              : acquireViaRecipe(bytes(lockKey(key)), lease);
+      case LockOperation.Release(String key, Ownership lock) -> release(key, lock);
       case LockOperation.Campaign(String key, long lease) ->
           campaign(
               key,
               lease,
               elected ->
-                  held(elected.getLeader().getRevision(), text(elected.getLeader().getKey())));
-      case LockOperation.Proclaim(String key, Possession office) ->
-          proclaim(leader(key, office), office.written() + 1L)
+                  acquired(elected.getLeader().getRevision(), text(elected.getLeader().getKey())));
+      case LockOperation.Proclaim(String key, Ownership leadership) ->
+          proclaim(leaderKey(key, leadership), leadership.writeCount() + 1L)
               .thenApply(unused -> new Outcome.Ok(operation.value(), null));
-      case LockOperation.Resign(String key, Possession office) ->
-          resignTwice(leader(key, office), office.written());
+      case LockOperation.Resign(String key, Ownership leadership) ->
+          resignTwice(leaderKey(key, leadership), leadership.writeCount());
       case LockOperation.Observe(String key) ->
           etcd.call(client -> client.getElectionClient().leader(bytes(key)))
-              .handle(
-                  (led, failure) -> failure == null ? led(led) : notLed(CallFailure.of(failure)));
+              .handle((response, failure) ->
+                  failure == null
+                      ? leaderOutcome(response)
+                      : leaderQueryFailed(CallFailure.of(failure)));
       case LockOperation.TakeOver(String key, long ttlSeconds) ->
           etcd.call(client -> client.getLeaseClient().grant(ttlSeconds))
               .thenCompose(granted -> takeOver(key, granted.getID()));
     };
   }
 
-  private static String lock(String key) {
+  private static String lockKey(String key) {
     return key + ".lock";
   }
 
-  private static Outcome okWithMeta(long answer, String metaName, Json value) {
-    return new Outcome.Ok(Json.of(answer), new Json.Obj(Map.of(metaName, value)));
+  private static Outcome okWithMeta(long result, String metaName, Json value) {
+    return new Outcome.Ok(Json.of(result), new Json.Obj(Map.of(metaName, value)));
   }
 
-  private static CompletionStage<Outcome> held(long token, String storeKey) {
+  private static CompletionStage<Outcome> acquired(long token, String storeKey) {
     return CompletableFuture.completedFuture(
         okWithMeta(token, LockOperation.STORE_KEY, Json.of(storeKey)));
   }
@@ -97,10 +100,12 @@ record EtcdLocks(EtcdTransport etcd) {
    * outcome is unknown, the lease is revoked, which releases anything that the call acquired or may
    * still acquire.
    */
-  private <R> CompletionStage<Outcome> hold(
-      long lease, CompletionStage<R> call, Function<R, CompletionStage<Outcome>> got) {
+  private <R> CompletionStage<Outcome> handleAcquire(
+      long lease, CompletionStage<R> call, Function<R, CompletionStage<Outcome>> onAcquired) {
     return call.handle((reply, failure) ->
-            failure == null ? got.apply(reply) : leave(lease, CallFailure.of(failure)))
+            failure == null
+                ? onAcquired.apply(reply)
+                : abandonAcquire(lease, CallFailure.of(failure)))
         .thenCompose(Function.identity());
   }
 
@@ -108,87 +113,91 @@ record EtcdLocks(EtcdTransport etcd) {
    * Returns the outcome of a failed acquisition. After an indefinite error it revokes the lease,
    * which makes the failure definite if the revocation succeeds.
    */
-  private CompletionStage<Outcome> leave(long lease, CallFailure failure) {
+  private CompletionStage<Outcome> abandonAcquire(long lease, CallFailure failure) {
     OperationError error = ErrorTable.etcd().classify(failure);
     if (error.definite()) {
       return CompletableFuture.completedFuture(new Outcome.Fail(error));
     }
     var gaveUp =
         new OperationError(
-            Vocabulary.GAVE_UP,
+            LockFunctions.GAVE_UP,
             "revoked the lease after " + failure.status() + ", which cancels the attempt",
             true);
     return etcd.call(client -> client.getLeaseClient().revoke(lease))
-        .handle((unused, second) ->
-            second == null || CallFailure.of(second).status().equals("NOT_FOUND")
+        .handle((unused, revokeFailure) ->
+            revokeFailure == null || CallFailure.of(revokeFailure).status().equals("NOT_FOUND")
                 ? new Outcome.Fail(gaveUp)
                 : new Outcome.Info(error));
   }
 
-  private CompletionStage<Outcome> waitInLine(
-      String key, long lease, Function<LockResponse, CompletionStage<Outcome>> got) {
-    return hold(
-        lease, etcd.call(client -> client.getLockClient().lock(bytes(lock(key)), lease)), got);
+  private CompletionStage<Outcome> acquireViaService(
+      String key, long lease, Function<LockResponse, CompletionStage<Outcome>> onAcquired) {
+    return handleAcquire(
+        lease,
+        etcd.call(client -> client.getLockClient().lock(bytes(lockKey(key)), lease)),
+        onAcquired);
   }
 
   /**
    * Reads the create revision of the holder's key, to use as the fencing token. The lock service
    * returns only some revision at which the lock was held, which is not a valid token.
    */
-  private CompletionStage<Outcome> lookUp(String key, long lease) {
+  private CompletionStage<Outcome> readFencingToken(String key, long lease) {
     return etcd.call(client -> client.getKVClient().get(bytes(key)))
         .handle((found, failure) -> {
           if (failure != null) {
             CallFailure callFailure = CallFailure.of(failure);
             // The lock is held, whether or not this call was sent.
-            return leave(lease, new CallFailure(callFailure.status(), callFailure.message(), true));
+            return abandonAcquire(
+                lease, new CallFailure(callFailure.status(), callFailure.message(), true));
           }
           List<KeyValue> holders = found.getKvs();
           return holders.isEmpty()
               ? CompletableFuture.completedFuture(
-                  refused("lost", key + " was deleted before its fencing token could be read"))
-              : held(holders.getFirst().getCreateRevision(), key);
+                  definiteFailure(
+                      "lost", key + " was deleted before its fencing token could be read"))
+              : acquired(holders.getFirst().getCreateRevision(), key);
         })
         .thenCompose(Function.identity());
   }
 
-  private CompletionStage<Outcome> make(ByteSequence lock, long lease) {
-    PutOption held = PutOption.builder().withLeaseId(lease).build();
-    return hold(
+  private CompletionStage<Outcome> acquireViaRecipe(ByteSequence lock, long lease) {
+    PutOption withLease = PutOption.builder().withLeaseId(lease).build();
+    return handleAcquire(
         lease,
-        etcd.change(
+        etcd.transact(
             List.of(new Cmp(lock, Cmp.Op.EQUAL, CmpTarget.createRevision(0))),
-            List.of(Op.put(lock, bytes(Long.toString(lease)), held))),
-        made ->
+            List.of(Op.put(lock, bytes(Long.toString(lease)), withLease))),
+        response ->
             CompletableFuture.completedFuture(
-                made.isSucceeded()
-                    ? new Outcome.Ok(Json.of(made.getHeader().getRevision()), null)
-                    : refused(LockOperation.TAKEN, "another client held the lock")));
+                response.isSucceeded()
+                    ? new Outcome.Ok(Json.of(response.getHeader().getRevision()), null)
+                    : definiteFailure(LockOperation.LOCK_HELD, "another client held the lock")));
   }
 
   /**
    * Releases a lock. A key created by the recipe is deleted only if its create revision still
    * matches the holder's token.
    */
-  private CompletionStage<Outcome> release(String key, Possession lock) {
+  private CompletionStage<Outcome> release(String key, Ownership lock) {
     if (!lock.storeKey().equals(key)) {
       return etcd.call(client -> client.getLockClient().unlock(bytes(lock.storeKey())))
           .thenApply(unused -> DONE);
     }
-    ByteSequence made = bytes(lock(key));
-    return etcd.change(
-            List.of(new Cmp(made, Cmp.Op.EQUAL, CmpTarget.createRevision(lock.token()))),
-            List.of(Op.delete(made, DeleteOption.DEFAULT)))
+    ByteSequence lockKey = bytes(lockKey(key));
+    return etcd.transact(
+            List.of(new Cmp(lockKey, Cmp.Op.EQUAL, CmpTarget.createRevision(lock.token()))),
+            List.of(Op.delete(lockKey, DeleteOption.DEFAULT)))
         .thenApply(unused -> DONE);
   }
 
   /** Campaigns for leadership with the initial value 0. */
   private CompletionStage<Outcome> campaign(
-      String key, long lease, Function<CampaignResponse, CompletionStage<Outcome>> elected) {
-    return hold(
+      String key, long lease, Function<CampaignResponse, CompletionStage<Outcome>> onElected) {
+    return handleAcquire(
         lease,
         etcd.call(client -> client.getElectionClient().campaign(bytes(key), lease, bytes("0"))),
-        elected);
+        onElected);
   }
 
   private CompletionStage<Outcome> takeOver(String key, long lease) {
@@ -201,8 +210,9 @@ record EtcdLocks(EtcdTransport etcd) {
                     new Outcome.Ok(Json.of(elected.getLeader().getRevision()), null)));
   }
 
-  private static LeaderKey leader(String key, Possession office) {
-    return new LeaderKey(bytes(key), bytes(office.storeKey()), office.token(), office.lease());
+  private static LeaderKey leaderKey(String key, Ownership leadership) {
+    return new LeaderKey(
+        bytes(key), bytes(leadership.storeKey()), leadership.token(), leadership.lease());
   }
 
   /**
@@ -210,9 +220,9 @@ record EtcdLocks(EtcdTransport etcd) {
    * term that its sender has won since. The leader's last value is also published again, which must
    * not restore its leadership.
    */
-  private CompletionStage<Outcome> resignTwice(LeaderKey leader, long lastWord) {
+  private CompletionStage<Outcome> resignTwice(LeaderKey leader, long lastValue) {
     CompletionStage<?> first = resign(leader);
-    var unused = proclaim(leader, lastWord);
+    var unused = proclaim(leader, lastValue);
     return resign(leader)
         .thenApply(done -> DONE)
         .exceptionallyCompose(second ->
@@ -220,13 +230,13 @@ record EtcdLocks(EtcdTransport etcd) {
               if (failure == null) {
                 return DONE;
               }
-              throw lessCertain(CallFailure.of(failure), CallFailure.of(second));
+              throw lessDefinite(CallFailure.of(failure), CallFailure.of(second));
             }));
   }
 
-  private CompletionStage<?> proclaim(LeaderKey leader, long word) {
+  private CompletionStage<?> proclaim(LeaderKey leader, long value) {
     return etcd.call(
-        client -> client.getElectionClient().proclaim(leader, bytes(Long.toString(word))));
+        client -> client.getElectionClient().proclaim(leader, bytes(Long.toString(value))));
   }
 
   private CompletionStage<?> resign(LeaderKey leader) {
@@ -237,19 +247,19 @@ record EtcdLocks(EtcdTransport etcd) {
    * Returns the less definite of two failures. A duplicated operation has definitely failed only if
    * both copies have.
    */
-  private static CallFailure lessCertain(CallFailure first, CallFailure second) {
+  private static CallFailure lessDefinite(CallFailure first, CallFailure second) {
     return ErrorTable.etcd().classify(first).definite() ? second : first;
   }
 
-  private static Outcome led(LeaderResponse response) {
+  private static Outcome leaderOutcome(LeaderResponse response) {
     KeyValue leader = response.getKv();
-    return done(
+    return okAtRevision(
         Json.array(
             Json.of(leader.getCreateRevision()), Json.of(Long.parseLong(text(leader.getValue())))),
         response.getHeader().getRevision());
   }
 
-  private static Outcome notLed(CallFailure failure) {
+  private static Outcome leaderQueryFailed(CallFailure failure) {
     OperationError error = ErrorTable.etcd().classify(failure);
     return error.code().equals("nobody-elected") ? DONE : new Outcome.Fail(error);
   }

@@ -1,8 +1,8 @@
 package dev.faultline.workloads.etcd;
 
 import static dev.faultline.workloads.etcd.EtcdTransport.bytes;
-import static dev.faultline.workloads.etcd.EtcdTransport.done;
-import static dev.faultline.workloads.etcd.EtcdTransport.refused;
+import static dev.faultline.workloads.etcd.EtcdTransport.definiteFailure;
+import static dev.faultline.workloads.etcd.EtcdTransport.okAtRevision;
 import static dev.faultline.workloads.etcd.EtcdTransport.text;
 
 import dev.faultline.checkers.history.OperationError;
@@ -42,11 +42,11 @@ record EtcdRevisions(EtcdTransport etcd) {
       case RevisionOperation.Follow watch -> new EtcdWatch(watch).perform(etcd);
       case RevisionOperation.ReadKeys(List<String> keys, boolean local) ->
           GuardedWrite.Snapshot.read(etcd, keys, List.of(), local)
-              .thenApply(seen -> found(seen.revision(), seen.found().values()));
+              .thenApply(snapshot -> readOutcome(snapshot.revision(), snapshot.entries().values()));
       case RevisionOperation.ListKeys(String prefix) -> {
         GetOption all = GetOption.builder().isPrefix(true).build();
         yield etcd.call(client -> client.getKVClient().get(bytes(prefix), all))
-            .thenApply(range -> found(range.getHeader().getRevision(), range.getKvs()));
+            .thenApply(range -> readOutcome(range.getHeader().getRevision(), range.getKvs()));
       }
       case RevisionOperation.Compact(long revision) ->
           etcd.call(client -> client.getKVClient().compact(revision))
@@ -56,13 +56,14 @@ record EtcdRevisions(EtcdTransport etcd) {
                 }
                 throw CallFailure.of(failure);
               });
-      case RevisionOperation.Register instance -> register(instance);
+      case RevisionOperation.Register registration -> register(registration);
       case RevisionOperation.Renew(String unused, long lease) ->
           etcd.call(client -> client.getLeaseClient().keepAliveOnce(lease))
-              .thenApply(kept -> new Outcome.Ok(operation.value(), null));
+              .thenApply(renewed -> new Outcome.Ok(operation.value(), null));
       case RevisionOperation.Leave(String unused, long lease) ->
           etcd.call(client -> client.getLeaseClient().revoke(lease))
-              .thenApply(left -> done(operation.value(), left.getHeader().getRevision()));
+              .thenApply(
+                  revoked -> okAtRevision(operation.value(), revoked.getHeader().getRevision()));
     };
   }
 
@@ -76,23 +77,25 @@ record EtcdRevisions(EtcdTransport etcd) {
     return etcd.call(client -> client.getKVClient().get(all, option))
         .thenApply(range -> {
           Map<String, String> contents = new TreeMap<>();
-          range.getKvs().forEach(held -> contents.put(text(held.getKey()), describe(held)));
+          range
+              .getKvs()
+              .forEach(keyValue -> contents.put(text(keyValue.getKey()), describe(keyValue)));
           return ReadReplica.atRevision(range.getHeader().getRevision(), contents);
         });
   }
 
-  private static String describe(KeyValue held) {
+  private static String describe(KeyValue keyValue) {
     return "revision %d, created %d, version %d, %svalue '%s' (%d bytes)"
         .formatted(
-            held.getModRevision(),
-            held.getCreateRevision(),
-            held.getVersion(),
-            held.getLease() == 0 ? "" : "lease " + Long.toHexString(held.getLease()) + ", ",
-            text(held.getValue()).stripTrailing(),
-            held.getValue().size());
+            keyValue.getModRevision(),
+            keyValue.getCreateRevision(),
+            keyValue.getVersion(),
+            keyValue.getLease() == 0 ? "" : "lease " + Long.toHexString(keyValue.getLease()) + ", ",
+            text(keyValue.getValue()).stripTrailing(),
+            keyValue.getValue().size());
   }
 
-  private static ByteSequence number(long number, int paddingBytes) {
+  private static ByteSequence paddedValue(long number, int paddingBytes) {
     return bytes(number + " ".repeat(paddingBytes));
   }
 
@@ -100,57 +103,62 @@ record EtcdRevisions(EtcdTransport etcd) {
    * Parses a key's value as a number, or returns it as a string so that a checker sees the corrupt
    * value.
    */
-  static Json json(KeyValue held) {
-    return EtcdClient.number(text(held.getValue()).stripTrailing());
+  static Json parseValue(KeyValue keyValue) {
+    return EtcdClient.number(text(keyValue.getValue()).stripTrailing());
   }
 
-  private static Outcome found(long revision, Collection<KeyValue> keys) {
+  private static Outcome readOutcome(long revision, Collection<KeyValue> keys) {
     Map<String, Json> found = new TreeMap<>();
-    keys.forEach(held -> found.put(text(held.getKey()), json(held)));
-    return done(new Json.Obj(found), revision);
+    keys.forEach(keyValue -> found.put(text(keyValue.getKey()), parseValue(keyValue)));
+    return okAtRevision(new Json.Obj(found), revision);
   }
 
   CompletionStage<Outcome> change(RevisionOperation.Change change, int paddingBytes) {
     if (change.deletions().isEmpty() && change.puts().size() == 1) {
-      Map.Entry<String, Long> only = change.puts().entrySet().iterator().next();
+      Map.Entry<String, Long> entry = change.puts().entrySet().iterator().next();
       return etcd.call(client ->
-              client.getKVClient().put(bytes(only.getKey()), number(only.getValue(), paddingBytes)))
-          .thenApply(put -> done(change.value(), put.getHeader().getRevision()));
+              client
+                  .getKVClient()
+                  .put(bytes(entry.getKey()), paddedValue(entry.getValue(), paddingBytes)))
+          .thenApply(put -> okAtRevision(change.value(), put.getHeader().getRevision()));
     }
-    List<Cmp> unchanged = new ArrayList<>();
+    List<Cmp> guards = new ArrayList<>();
     List<Op> changes = new ArrayList<>();
     change
         .puts()
         .forEach((key, value) ->
-            changes.add(Op.put(bytes(key), number(value, paddingBytes), PutOption.DEFAULT)));
+            changes.add(Op.put(bytes(key), paddedValue(value, paddingBytes), PutOption.DEFAULT)));
     change
         .deletions()
-        .forEach((key, seen) -> {
-          unchanged.add(new Cmp(bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(seen)));
+        .forEach((key, expectedRevision) -> {
+          guards.add(new Cmp(bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(expectedRevision)));
           changes.add(Op.delete(bytes(key), DeleteOption.DEFAULT));
         });
-    return etcd.change(unchanged, changes)
+    return etcd.transact(guards, changes)
         .thenApply(txn -> {
           long revision = txn.getHeader().getRevision();
           return txn.isSucceeded()
-              ? done(change.value(), revision)
-              : refused(
+              ? okAtRevision(change.value(), revision)
+              : definiteFailure(
                   OperationError.COMPARE_FAILED,
                   "a key to delete had changed as of revision " + revision);
         });
   }
 
-  private CompletionStage<Outcome> register(RevisionOperation.Register instance) {
-    return etcd.call(client -> client.getLeaseClient().grant(instance.ttlSeconds()))
+  private CompletionStage<Outcome> register(RevisionOperation.Register registration) {
+    return etcd.call(client -> client.getLeaseClient().grant(registration.ttlSeconds()))
         .thenCompose(granted -> {
-          PutOption held = PutOption.builder().withLeaseId(granted.getID()).build();
+          PutOption withLease = PutOption.builder().withLeaseId(granted.getID()).build();
           Op put =
-              Op.put(bytes(instance.instance()), number(instance.number(), PADDING_BYTES), held);
-          return etcd.change(List.of(), List.of(put))
-              .thenApply(made -> {
-                Json revision = Json.of(made.getHeader().getRevision());
+              Op.put(
+                  bytes(registration.instance()),
+                  paddedValue(registration.number(), PADDING_BYTES),
+                  withLease);
+          return etcd.transact(List.of(), List.of(put))
+              .thenApply(response -> {
+                Json revision = Json.of(response.getHeader().getRevision());
                 return new Outcome.Ok(
-                    instance.value(),
+                    registration.value(),
                     new Json.Obj(Map.of(RevisionOperation.REVISION, revision))
                         .with(RevisionOperation.LEASE, Json.of(granted.getID()))
                         .with("ttlSeconds", Json.of(granted.getTTL())));

@@ -32,7 +32,7 @@ final class EtcdTransaction {
   private static final Pattern COMMAS = Pattern.compile(COMMA);
 
   /** A placeholder for the transaction's own revision, which is not known until it commits. */
-  private static final long OWN_REVISION = -1;
+  private static final long PENDING_COMMIT_REVISION = -1;
 
   private final RangeTransaction transaction;
 
@@ -67,8 +67,8 @@ final class EtcdTransaction {
         etcd, List.copyOf(keys), scans, transaction.serializableReads(), this::write);
   }
 
-  private GuardedWrite write(GuardedWrite.Snapshot seen) {
-    rows.putAll(seen.texts());
+  private GuardedWrite write(GuardedWrite.Snapshot snapshot) {
+    rows.putAll(snapshot.values());
     List<Json> values = new ArrayList<>();
     List<Long> revisions = new ArrayList<>();
     for (Step step : transaction.steps()) {
@@ -76,20 +76,25 @@ final class EtcdTransaction {
       String key = step.keys().getFirst();
       boolean hasRevision = step instanceof Item && !deletes.contains(key);
       revisions.add(
-          !hasRevision ? 0 : puts.containsKey(key) ? OWN_REVISION : seen.modRevision(key));
+          !hasRevision
+              ? 0
+              : puts.containsKey(key) ? PENDING_COMMIT_REVISION : snapshot.modRevision(key));
     }
     return new GuardedWrite(
         puts,
         deletes,
         revision -> {
-          Stream<Json> known =
-              revisions.stream().map(of -> Json.of(of == OWN_REVISION ? revision : of));
+          Stream<Json> modRevisions =
+              revisions.stream()
+                  .map(modRevision ->
+                      Json.of(modRevision == PENDING_COMMIT_REVISION ? revision : modRevision));
           Json.Obj meta = new Json.Obj(Map.of("revision", Json.of(revision)));
           if (transaction.isReadOnly() && transaction.serializableReads()) {
             meta = meta.with(RevisionOrder.LOCAL, Json.of(true));
           }
           return new Outcome.Ok(
-              new Json.Array(values), meta.with("modRevision", new Json.Array(known.toList())));
+              new Json.Array(values),
+              meta.with("modRevision", new Json.Array(modRevisions.toList())));
         });
   }
 
@@ -106,7 +111,7 @@ final class EtcdTransaction {
         yield step.json();
       }
       case Scan scan ->
-          scan.returning(
+          scan.completionJson(
               new Json.Array(
                   rows.subMap(scan.from(), scan.to()).entrySet().stream()
                       .<Json>map(row ->
@@ -116,15 +121,15 @@ final class EtcdTransaction {
   }
 
   private Json apply(MicroOperation item) {
-    String held = rows.get(item.key());
+    String stored = rows.get(item.key());
     return switch (item) {
       case MicroOperation.Read(String key) ->
-          MicroOperation.read(key, held == null ? Json.NULL : EtcdClient.number(held));
+          MicroOperation.read(key, stored == null ? Json.NULL : EtcdClient.number(stored));
       case MicroOperation.ReadList(String key) ->
-          MicroOperation.read(key, held == null ? Json.NULL : list(held));
+          MicroOperation.read(key, stored == null ? Json.NULL : parseList(stored));
       case MicroOperation.Write write -> put(item, Long.toString(write.value()));
       case MicroOperation.Append append ->
-          put(item, (held == null ? "" : held + COMMA) + append.element());
+          put(item, (stored == null ? "" : stored + COMMA) + append.element());
     };
   }
 
@@ -135,7 +140,7 @@ final class EtcdTransaction {
     return item.json();
   }
 
-  private static Json list(String held) {
-    return new Json.Array(COMMAS.splitAsStream(held).map(EtcdClient::number).toList());
+  private static Json parseList(String stored) {
+    return new Json.Array(COMMAS.splitAsStream(stored).map(EtcdClient::number).toList());
   }
 }

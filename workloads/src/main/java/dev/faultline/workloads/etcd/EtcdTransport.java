@@ -34,7 +34,7 @@ public interface EtcdTransport {
   <R> CompletionStage<R> call(Function<Client, CompletableFuture<R>> request);
 
   /** Applies {@code changes} in one transaction if all {@code guards} hold. */
-  default CompletionStage<TxnResponse> change(List<Cmp> guards, List<Op> changes) {
+  default CompletionStage<TxnResponse> transact(List<Cmp> guards, List<Op> changes) {
     return call(client ->
         client
             .getKVClient()
@@ -60,7 +60,7 @@ public interface EtcdTransport {
   }
 
   /** Schedules {@code task} to run on any thread after {@code delay}. */
-  default void later(Duration delay, Runnable task) {
+  default void schedule(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS).execute(task);
   }
 
@@ -72,12 +72,12 @@ public interface EtcdTransport {
   }
 
   /** Returns the outcome of an operation that definitely failed. */
-  static Outcome refused(String code, String why) {
-    return new Outcome.Fail(new OperationError(code, why, true));
+  static Outcome definiteFailure(String code, String message) {
+    return new Outcome.Fail(new OperationError(code, message, true));
   }
 
   /** Returns the outcome of an operation that succeeded at {@code revision}. */
-  static Outcome done(Json value, long revision) {
+  static Outcome okAtRevision(Json value, long revision) {
     return new Outcome.Ok(value, new Json.Obj(Map.of("revision", Json.of(revision))));
   }
 

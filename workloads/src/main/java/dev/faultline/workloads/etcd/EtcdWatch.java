@@ -31,12 +31,12 @@ record EtcdWatch(Follow watch) {
 
   CompletionStage<Outcome> perform(EtcdTransport etcd) {
     Session session = new Session(watch);
-    return etcd.call(client -> session.follow(client.getWatchClient(), etcd))
+    return etcd.call(client -> session.open(client.getWatchClient(), etcd))
         .thenCompose(end -> checkForCompaction(end, session.responses, etcd))
         .thenApply(end ->
             new Outcome.Ok(
-                toJson(session.responses, watch.previous()),
-                new Json.Obj(Map.of(Follow.END, Json.of(end.word())))));
+                toJson(session.responses, watch.includePrevious()),
+                new Json.Obj(Map.of(Follow.END_REASON, Json.of(end.label())))));
   }
 
   /**
@@ -44,10 +44,10 @@ record EtcdWatch(Follow watch) {
    * has been compacted. The checker accepts this only if the history shows a compaction, so such a
    * watch is reported as ended by one.
    */
-  private CompletionStage<End> checkForCompaction(
-      End end, List<WatchResponse> responses, EtcdTransport etcd) {
+  private CompletionStage<EndReason> checkForCompaction(
+      EndReason end, List<WatchResponse> responses, EtcdTransport etcd) {
     Optional<KeyValue> incomplete =
-        etcd.isShared() && watch.previous()
+        etcd.isShared() && watch.includePrevious()
             ? responses.stream()
                 .flatMap(response -> response.getEvents().stream())
                 .filter(EtcdWatch::lacksPreviousValue)
@@ -58,14 +58,15 @@ record EtcdWatch(Follow watch) {
       return CompletableFuture.completedFuture(end);
     }
     KeyValue changed = incomplete.get();
-    GetOption before = GetOption.builder().withRevision(changed.getModRevision() - 1).build();
-    return etcd.call(client -> client.getKVClient().get(changed.getKey(), before))
+    GetOption atPreviousRevision =
+        GetOption.builder().withRevision(changed.getModRevision() - 1).build();
+    return etcd.call(client -> client.getKVClient().get(changed.getKey(), atPreviousRevision))
         .handle((unused, failure) -> {
           if (failure == null) {
             return end;
           }
           if (CallFailure.of(failure).status().equals("OUT_OF_RANGE")) {
-            return End.COMPACTED;
+            return EndReason.COMPACTED;
           }
           throw CallFailure.of(failure);
         });
@@ -78,7 +79,7 @@ record EtcdWatch(Follow watch) {
   }
 
   /** The reason why a watch ended. */
-  enum End {
+  enum EndReason {
     ENOUGH,
     OVER,
     /**
@@ -92,7 +93,7 @@ record EtcdWatch(Follow watch) {
     BROKEN;
 
     /** Returns the name recorded in the history. */
-    private String word() {
+    private String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
@@ -101,72 +102,72 @@ record EtcdWatch(Follow watch) {
   static final class Session implements Watch.Listener {
 
     private final Follow watch;
-    private final CompletableFuture<Void> begun = new CompletableFuture<>();
-    private final CompletableFuture<End> over = new CompletableFuture<>();
+    private final CompletableFuture<Void> created = new CompletableFuture<>();
+    private final CompletableFuture<EndReason> ended = new CompletableFuture<>();
     final List<WatchResponse> responses = new ArrayList<>();
-    private boolean asked;
-    private int events;
+    private boolean listeningEnded;
+    private int eventCount;
 
     Session(Follow watch) {
       this.watch = watch;
     }
 
     /** Opens the watch and returns why it ended. Fails if the watch was never created. */
-    CompletableFuture<End> follow(Watch watches, EtcdTransport etcd) {
+    CompletableFuture<EndReason> open(Watch watches, EtcdTransport etcd) {
       WatchOption option =
           WatchOption.builder()
               .isPrefix(true)
-              .withRevision(watch.from())
-              .withPrevKV(watch.previous())
+              .withRevision(watch.startRevision())
+              .withPrevKV(watch.includePrevious())
               .withCreateNotify(true)
               .build();
       Watch.Watcher watcher = watches.watch(bytes(watch.prefix()), option, this);
       // Wait for the watch to be created: an earlier progress request would be answered for other
       // watches.
       var unused =
-          begun.thenRun(() ->
-              etcd.later(
-                  watch.patience(),
+          created.thenRun(() ->
+              etcd.schedule(
+                  watch.listenDuration(),
                   () -> {
-                    if (lookUp()) {
+                    if (endListening()) {
                       watcher.requestProgress();
                     }
                   }));
       // Close the watcher, or jetcd would resume a broken watch.
-      return over.whenComplete((unused2, unused3) -> watcher.close());
+      return ended.whenComplete((unused2, unused3) -> watcher.close());
     }
 
     /**
      * Ends the listening period, and returns whether a progress notification should now be
      * requested.
      */
-    synchronized boolean lookUp() {
-      if (!watch.bookmark()) {
-        over.complete(End.OVER);
+    synchronized boolean endListening() {
+      if (!watch.requestsProgress()) {
+        ended.complete(EndReason.OVER);
       }
-      asked = true;
-      return !over.isDone();
+      listeningEnded = true;
+      return !ended.isDone();
     }
 
     @Override
     public void onNext(WatchResponse response) {
       if (response.isCreatedNotify()) {
-        begun.complete(null);
+        created.complete(null);
       } else {
-        hear(response);
+        recordResponse(response);
       }
     }
 
-    private synchronized void hear(WatchResponse response) {
-      if (over.isDone()) {
+    private synchronized void recordResponse(WatchResponse response) {
+      if (ended.isDone()) {
         return;
       }
       responses.add(response);
-      events += response.getEvents().size();
-      if (events >= watch.events()) {
-        over.complete(End.ENOUGH);
-      } else if (asked && response.getEvents().isEmpty()) {
-        over.complete(End.CAUGHT_UP);
+      eventCount += response.getEvents().size();
+      if (eventCount >= watch.maxEvents()) {
+        ended.complete(EndReason.ENOUGH);
+      } else if (listeningEnded && response.getEvents().isEmpty()) {
+        ended.complete(EndReason.CAUGHT_UP);
       }
     }
 
@@ -174,11 +175,11 @@ record EtcdWatch(Follow watch) {
     @Override
     public synchronized void onError(Throwable failure) {
       if (failure instanceof CompactedException) {
-        over.complete(End.COMPACTED);
-      } else if (begun.isDone()) {
-        over.complete(End.BROKEN);
+        ended.complete(EndReason.COMPACTED);
+      } else if (created.isDone()) {
+        ended.complete(EndReason.BROKEN);
       } else {
-        over.completeExceptionally(failure);
+        ended.completeExceptionally(failure);
       }
     }
 
@@ -188,8 +189,11 @@ record EtcdWatch(Follow watch) {
     }
   }
 
-  /** Converts responses to the result of a watch, with or without the {@code previous} values. */
-  static Json toJson(List<WatchResponse> responses, boolean previous) {
+  /**
+   * Converts responses to the result of a watch, with or without the {@code includePrevious}
+   * values.
+   */
+  static Json toJson(List<WatchResponse> responses, boolean includePrevious) {
     List<Json> parts = new ArrayList<>();
     for (WatchResponse response : responses) {
       if (response.getEvents().isEmpty()) {
@@ -197,40 +201,40 @@ record EtcdWatch(Follow watch) {
       }
       long revision = 0;
       Map<String, Json> changes = new LinkedHashMap<>();
-      Map<String, Json> before = new LinkedHashMap<>();
+      Map<String, Json> previousValues = new LinkedHashMap<>();
       for (WatchEvent event : response.getEvents()) {
-        KeyValue now = event.getKeyValue();
+        KeyValue current = event.getKeyValue();
         KeyValue old = event.getPrevKV();
-        String key = text(now.getKey());
-        if (now.getModRevision() != revision || changes.containsKey(key)) {
-          add(revision, changes, previous ? before : null, parts);
-          revision = now.getModRevision();
+        String key = text(current.getKey());
+        if (current.getModRevision() != revision || changes.containsKey(key)) {
+          flushRevision(revision, changes, includePrevious ? previousValues : null, parts);
+          revision = current.getModRevision();
         }
         boolean deleted = event.getEventType() == WatchEvent.EventType.DELETE;
-        changes.put(key, deleted ? Json.NULL : EtcdRevisions.json(now));
-        if (previous && old != null && old.getModRevision() != 0) {
-          before.put(key, EtcdRevisions.json(old));
+        changes.put(key, deleted ? Json.NULL : EtcdRevisions.parseValue(current));
+        if (includePrevious && old != null && old.getModRevision() != 0) {
+          previousValues.put(key, EtcdRevisions.parseValue(old));
         }
       }
-      add(revision, changes, previous ? before : null, parts);
+      flushRevision(revision, changes, includePrevious ? previousValues : null, parts);
     }
     return new Json.Array(parts);
   }
 
-  private static void add(
+  private static void flushRevision(
       long revision,
       Map<String, Json> changes,
-      @Nullable Map<String, Json> before,
+      @Nullable Map<String, Json> previousValues,
       List<Json> parts) {
     if (!changes.isEmpty()) {
-      Json at = Json.of(revision);
+      Json revisionJson = Json.of(revision);
       parts.add(
-          before != null
-              ? Json.array(at, new Json.Obj(changes), new Json.Obj(before))
-              : Json.array(at, new Json.Obj(changes)));
+          previousValues != null
+              ? Json.array(revisionJson, new Json.Obj(changes), new Json.Obj(previousValues))
+              : Json.array(revisionJson, new Json.Obj(changes)));
       changes.clear();
-      if (before != null) {
-        before.clear();
+      if (previousValues != null) {
+        previousValues.clear();
       }
     }
   }

@@ -1,7 +1,7 @@
 package dev.faultline.workloads.etcd;
 
 import static dev.faultline.workloads.etcd.EtcdTransport.bytes;
-import static dev.faultline.workloads.etcd.EtcdTransport.refused;
+import static dev.faultline.workloads.etcd.EtcdTransport.definiteFailure;
 import static dev.faultline.workloads.etcd.EtcdTransport.text;
 
 import dev.faultline.checkers.history.OperationError;
@@ -42,7 +42,7 @@ record GuardedWrite(Map<String, String> puts, Set<String> deletes, LongFunction<
   }
 
   /**
-   * Reads {@code keys}, and then performs the write that {@code then} derives from them.
+   * Reads {@code keys}, and then performs the write that {@code deriveWrite} derives from them.
    *
    * @param keys the keys to read; if empty, the read phase is skipped
    * @param serializable whether a node may serve the read from its local state
@@ -51,8 +51,8 @@ record GuardedWrite(Map<String, String> puts, Set<String> deletes, LongFunction<
       EtcdTransport etcd,
       List<String> keys,
       boolean serializable,
-      Function<Snapshot, GuardedWrite> then) {
-    return perform(etcd, keys, List.of(), serializable, then);
+      Function<Snapshot, GuardedWrite> deriveWrite) {
+    return perform(etcd, keys, List.of(), serializable, deriveWrite);
   }
 
   /**
@@ -64,41 +64,42 @@ record GuardedWrite(Map<String, String> puts, Set<String> deletes, LongFunction<
       List<String> keys,
       List<RangeTransaction.Scan> scans,
       boolean serializable,
-      Function<Snapshot, GuardedWrite> then) {
+      Function<Snapshot, GuardedWrite> deriveWrite) {
     List<String> guarded =
         Stream.concat(
                 keys.stream(), scans.stream().flatMap(scan -> scan.keys().stream()).distinct())
             .toList();
-    Function<Snapshot, CompletionStage<Outcome>> goOn =
-        seen -> then.apply(seen).write(etcd, guarded, seen);
+    Function<Snapshot, CompletionStage<Outcome>> writePhase =
+        snapshot -> deriveWrite.apply(snapshot).write(etcd, guarded, snapshot);
     return guarded.isEmpty()
-        ? goOn.apply(new Snapshot(0, Map.of()))
+        ? writePhase.apply(new Snapshot(0, Map.of()))
         : Snapshot.read(etcd, keys, scans, serializable)
-            .handle((seen, failure) ->
+            .handle((snapshot, failure) ->
                 failure == null
-                    ? goOn.apply(seen)
-                    : CompletableFuture.completedFuture(unwritten(CallFailure.of(failure))))
+                    ? writePhase.apply(snapshot)
+                    : CompletableFuture.completedFuture(readPhaseFailure(CallFailure.of(failure))))
             .thenCompose(Function.identity());
   }
 
-  private CompletionStage<Outcome> write(EtcdTransport etcd, List<String> guarded, Snapshot seen) {
+  private CompletionStage<Outcome> write(
+      EtcdTransport etcd, List<String> guarded, Snapshot snapshot) {
     if (puts.isEmpty() && deletes.isEmpty()) {
-      return CompletableFuture.completedFuture(outcome.apply(seen.revision()));
+      return CompletableFuture.completedFuture(outcome.apply(snapshot.revision()));
     }
-    List<Cmp> unchanged =
+    List<Cmp> guards =
         guarded.stream()
             .map(key ->
-                new Cmp(bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(seen.modRevision(key))))
+                new Cmp(bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(snapshot.modRevision(key))))
             .toList();
     List<Op> writes = new ArrayList<>();
     puts.forEach((key, value) -> writes.add(Op.put(bytes(key), bytes(value), PutOption.DEFAULT)));
     deletes.forEach(key -> writes.add(Op.delete(bytes(key), DeleteOption.DEFAULT)));
-    return etcd.change(unchanged, writes)
-        .thenApply(done -> {
-          long revision = done.getHeader().getRevision();
-          return done.isSucceeded()
+    return etcd.transact(guards, writes)
+        .thenApply(response -> {
+          long revision = response.getHeader().getRevision();
+          return response.isSucceeded()
               ? outcome.apply(revision)
-              : refused(
+              : definiteFailure(
                   OperationError.COMPARE_FAILED,
                   "a key that was read had been modified at revision " + revision);
         });
@@ -108,17 +109,17 @@ record GuardedWrite(Map<String, String> puts, Set<String> deletes, LongFunction<
    * Returns the outcome of an operation whose read phase failed. The failure is definite, because
    * nothing was written.
    */
-  private static Outcome unwritten(CallFailure failure) {
+  private static Outcome readPhaseFailure(CallFailure failure) {
     OperationError error = ErrorTable.etcd().classify(failure);
-    return refused(error.code(), error.message() + " (nothing was written yet)");
+    return definiteFailure(error.code(), error.message() + " (nothing was written yet)");
   }
 
   /**
    * The values of several keys at one revision.
    *
-   * @param found the entries by key; keys that do not exist are omitted
+   * @param entries the entries by key; keys that do not exist are omitted
    */
-  record Snapshot(long revision, Map<String, KeyValue> found) {
+  record Snapshot(long revision, Map<String, KeyValue> entries) {
 
     /**
      * Reads {@code keys} and {@code scans} atomically. A single one is read with a plain range
@@ -151,28 +152,29 @@ record GuardedWrite(Map<String, String> puts, Set<String> deletes, LongFunction<
       }
       List<Op> reads =
           gets.stream().<Op>map(get -> Op.get(bytes(get.key()), get.option())).toList();
-      return etcd.change(List.of(), reads)
-          .thenApply(done -> of(done.getHeader().getRevision(), done.getGetResponses()));
+      return etcd.transact(List.of(), reads)
+          .thenApply(
+              response -> of(response.getHeader().getRevision(), response.getGetResponses()));
     }
 
     private static Snapshot of(long revision, List<GetResponse> ranges) {
-      Map<String, KeyValue> found = new LinkedHashMap<>();
+      Map<String, KeyValue> entries = new LinkedHashMap<>();
       for (GetResponse range : ranges) {
-        range.getKvs().forEach(held -> found.put(text(held.getKey()), held));
+        range.getKvs().forEach(keyValue -> entries.put(text(keyValue.getKey()), keyValue));
       }
-      return new Snapshot(revision, found);
+      return new Snapshot(revision, entries);
     }
 
-    Map<String, String> texts() {
-      Map<String, String> texts = new LinkedHashMap<>();
-      found.forEach((key, held) -> texts.put(key, text(held.getValue())));
-      return texts;
+    Map<String, String> values() {
+      Map<String, String> values = new LinkedHashMap<>();
+      entries.forEach((key, keyValue) -> values.put(key, text(keyValue.getValue())));
+      return values;
     }
 
     /** Returns the revision that last modified {@code key}, or 0 if the key does not exist. */
     long modRevision(String key) {
-      KeyValue held = found.get(key);
-      return held == null ? 0 : held.getModRevision();
+      KeyValue keyValue = entries.get(key);
+      return keyValue == null ? 0 : keyValue.getModRevision();
     }
   }
 }

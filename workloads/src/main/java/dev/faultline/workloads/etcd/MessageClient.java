@@ -61,18 +61,19 @@ import java.util.function.Function;
  * A jetcd client for a node in the same JVM. It passes etcd's protobuf messages as objects, without
  * gRPC, sockets or threads. Only the calls that Faultline's operations need are implemented.
  *
- * @param node handles an etcd request message and returns the corresponding response
+ * @param handler handles an etcd request message and returns the corresponding response
  */
 public record MessageClient(
-    Function<Message, CompletableFuture<? extends Message>> node, Watch watches) implements Client {
+    Function<Message, CompletableFuture<? extends Message>> handler, Watch watches)
+    implements Client {
 
   private static final ByteSequence NO_NAMESPACE = ByteSequence.EMPTY;
 
   /** Sends {@code request} to the node, and converts the reply into jetcd's response type. */
   @SuppressWarnings("unchecked")
   private <R extends Message, J> CompletableFuture<J> call(
-      Message request, Function<R, J> response) {
-    return node.apply(request).thenApply(reply -> response.apply((R) reply));
+      Message request, Function<R, J> converter) {
+    return handler.apply(request).thenApply(reply -> converter.apply((R) reply));
   }
 
   private static UnsupportedOperationException unsupported() {
@@ -134,7 +135,7 @@ public record MessageClient(
         ByteSequence key, ByteSequence value, PutOption option) {
       return call(
           Requests.mapPutRequest(key, value, option, NO_NAMESPACE),
-          (io.etcd.jetcd.api.PutResponse done) -> new PutResponse(done, NO_NAMESPACE));
+          (io.etcd.jetcd.api.PutResponse reply) -> new PutResponse(reply, NO_NAMESPACE));
     }
 
     @Override
@@ -146,7 +147,7 @@ public record MessageClient(
     public CompletableFuture<GetResponse> get(ByteSequence key, GetOption option) {
       return call(
           Requests.mapRangeRequest(key, option, NO_NAMESPACE),
-          (RangeResponse found) -> new GetResponse(found, NO_NAMESPACE));
+          (RangeResponse reply) -> new GetResponse(reply, NO_NAMESPACE));
     }
 
     @Override
@@ -158,7 +159,7 @@ public record MessageClient(
     public CompletableFuture<DeleteResponse> delete(ByteSequence key, DeleteOption option) {
       return call(
           Requests.mapDeleteRequest(key, option, NO_NAMESPACE),
-          (DeleteRangeResponse done) -> new DeleteResponse(done, NO_NAMESPACE));
+          (DeleteRangeResponse reply) -> new DeleteResponse(reply, NO_NAMESPACE));
     }
 
     @Override
@@ -178,7 +179,7 @@ public record MessageClient(
           request ->
               call(
                   request,
-                  (io.etcd.jetcd.api.TxnResponse done) -> new TxnResponse(done, NO_NAMESPACE)),
+                  (io.etcd.jetcd.api.TxnResponse reply) -> new TxnResponse(reply, NO_NAMESPACE)),
           NO_NAMESPACE);
     }
 
@@ -212,12 +213,12 @@ public record MessageClient(
     public CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long lease) {
       return call(
           LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
-          (io.etcd.jetcd.api.LeaseKeepAliveResponse kept) -> {
-            if (kept.getTTL() <= 0) {
+          (io.etcd.jetcd.api.LeaseKeepAliveResponse reply) -> {
+            if (reply.getTTL() <= 0) {
               throw EtcdExceptionFactory.newEtcdException(
                   ErrorCode.NOT_FOUND, "etcdserver: requested lease not found");
             }
-            return new LeaseKeepAliveResponse(kept);
+            return new LeaseKeepAliveResponse(reply);
           });
     }
 
@@ -238,7 +239,7 @@ public record MessageClient(
     public CompletableFuture<LockResponse> lock(ByteSequence name, long lease) {
       return call(
           LockRequest.newBuilder().setName(proto(name)).setLease(lease).build(),
-          (io.etcd.jetcd.api.lock.LockResponse locked) -> new LockResponse(locked, NO_NAMESPACE));
+          (io.etcd.jetcd.api.lock.LockResponse reply) -> new LockResponse(reply, NO_NAMESPACE));
     }
 
     @Override
@@ -272,7 +273,7 @@ public record MessageClient(
     public CompletableFuture<LeaderResponse> leader(ByteSequence election) {
       return call(
           LeaderRequest.newBuilder().setName(proto(election)).build(),
-          (io.etcd.jetcd.api.LeaderResponse led) -> new LeaderResponse(led, NO_NAMESPACE));
+          (io.etcd.jetcd.api.LeaderResponse reply) -> new LeaderResponse(reply, NO_NAMESPACE));
     }
 
     @Override

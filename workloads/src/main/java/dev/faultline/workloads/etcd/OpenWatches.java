@@ -43,9 +43,9 @@ final class OpenWatches {
    */
   CompletionStage<Outcome> poll(PollWatches poll) {
     update(poll);
-    CompletableFuture<PollWatches> waited = new CompletableFuture<>();
-    etcd.later(poll.duration(), () -> waited.complete(poll));
-    return waited.thenApply(unused -> collect());
+    CompletableFuture<PollWatches> timer = new CompletableFuture<>();
+    etcd.schedule(poll.duration(), () -> timer.complete(poll));
+    return timer.thenApply(unused -> collect());
   }
 
   synchronized void close() {
@@ -57,19 +57,20 @@ final class OpenWatches {
     if (closed) {
       return;
     }
-    List<Long> listed = poll.watches().stream().map(PollWatches.Watch::id).toList();
+    List<Long> requestedIds = poll.watches().stream().map(PollWatches.Watch::id).toList();
     for (Watch watch : List.copyOf(watches.values())) {
-      if (!listed.contains(watch.spec.id())) {
+      if (!requestedIds.contains(watch.spec.id())) {
         remove(watch);
       }
     }
     for (PollWatches.Watch spec : poll.watches()) {
       if (!watches.containsKey(spec.id())) {
-        if (streams.isEmpty() || !poll.shared()) {
+        if (streams.isEmpty() || !poll.sharedStream()) {
           streams.add(new Stream());
         }
         // Another application may compact a shared cluster, which removes previous values.
-        Watch watch = new Watch(spec, spec.previous() && !etcd.isShared(), streams.getLast());
+        Watch watch =
+            new Watch(spec, spec.includePrevious() && !etcd.isShared(), streams.getLast());
         watches.put(spec.id(), watch);
         watch.stream.create(watch);
       }
@@ -98,7 +99,7 @@ final class OpenWatches {
     List<Json> segments = new ArrayList<>();
     CallFailure failure = null;
     for (Watch watch : List.copyOf(watches.values())) {
-      if (!watch.responses.isEmpty() || watch.compacted != 0) {
+      if (!watch.responses.isEmpty() || watch.compactRevision != 0) {
         segments.add(watch.takeSegment().json());
       }
       failure = watch.stream.failure == null ? failure : watch.stream.failure;
@@ -116,17 +117,17 @@ final class OpenWatches {
   private static final class Watch {
 
     final PollWatches.Watch spec;
-    final boolean previous;
+    final boolean prevKv;
     final Stream stream;
     final List<WatchResponse> responses = new ArrayList<>();
     long serverId = NOT_CREATED;
-    long createdAt;
-    long compacted;
+    long createdRevision;
+    long compactRevision;
 
     /** The highest revisions in the segments that have been taken. */
-    long lastEvent;
+    long lastEventRevision;
 
-    long lastProgress;
+    long lastProgressRevision;
 
     /** Whether the server has ended the watch. */
     boolean isCancelled;
@@ -134,9 +135,9 @@ final class OpenWatches {
     /** Whether the client has lost interest in the watch. */
     boolean isRemoved;
 
-    Watch(PollWatches.Watch spec, boolean previous, Stream stream) {
+    Watch(PollWatches.Watch spec, boolean prevKv, Stream stream) {
       this.spec = spec;
-      this.previous = previous;
+      this.prevKv = prevKv;
       this.stream = stream;
     }
 
@@ -146,7 +147,7 @@ final class OpenWatches {
       }
       if (response.getCanceled()) {
         isCancelled = true;
-        compacted = response.getCompactRevision();
+        compactRevision = response.getCompactRevision();
       } else {
         responses.add(response);
       }
@@ -157,21 +158,21 @@ final class OpenWatches {
           new WatchSegment(
               spec.id(),
               spec.prefix(),
-              spec.from(),
-              createdAt,
-              lastEvent,
-              lastProgress,
+              spec.startRevision(),
+              createdRevision,
+              lastEventRevision,
+              lastProgressRevision,
               EtcdWatch.toJson(
-                  responses.stream().map(io.etcd.jetcd.watch.WatchResponse::new).toList(),
-                  previous),
-              compacted);
+                  responses.stream().map(io.etcd.jetcd.watch.WatchResponse::new).toList(), prevKv),
+              compactRevision);
       for (WatchResponse response : responses) {
         if (response.getEventsCount() == 0) {
-          lastProgress = Math.max(lastProgress, response.getHeader().getRevision());
+          lastProgressRevision = Math.max(lastProgressRevision, response.getHeader().getRevision());
         }
         response
             .getEventsList()
-            .forEach(event -> lastEvent = Math.max(lastEvent, event.getKv().getModRevision()));
+            .forEach(event ->
+                lastEventRevision = Math.max(lastEventRevision, event.getKv().getModRevision()));
       }
       responses.clear();
       return segment;
@@ -182,7 +183,7 @@ final class OpenWatches {
   private final class Stream implements WatchChannel.Listener {
 
     /** The watches whose creation is not yet confirmed. The server confirms them in order. */
-    private final Deque<Watch> creating = new ArrayDeque<>();
+    private final Deque<Watch> pendingCreates = new ArrayDeque<>();
 
     private final Map<Long, Watch> byServerId = new LinkedHashMap<>();
 
@@ -199,11 +200,11 @@ final class OpenWatches {
 
     void create(Watch watch) {
       ByteSequence prefix = EtcdTransport.bytes(watch.spec.prefix());
-      creating.add(watch);
+      pendingCreates.add(watch);
       send(
           WatchRequest.newBuilder()
               .setCreateRequest(
-                  ChannelWatches.create(prefix, watch.spec.from(), watch.previous)
+                  ChannelWatches.createRequest(prefix, watch.spec.startRevision(), watch.prevKv)
                       .setProgressNotify(true))
               .build());
     }
@@ -248,7 +249,7 @@ final class OpenWatches {
     public void received(WatchResponse response) {
       synchronized (OpenWatches.this) {
         if (response.getCreated()) {
-          created(response);
+          onCreated(response);
         } else if (response.getWatchId() == ALL_WATCHES && !response.getCanceled()) {
           Objects.requireNonNullElse(progressRequests.poll(), List.<Watch>of())
               .forEach(watch -> watch.receive(response));
@@ -261,12 +262,12 @@ final class OpenWatches {
       }
     }
 
-    private void created(WatchResponse response) {
-      Watch watch = creating.poll();
+    private void onCreated(WatchResponse response) {
+      Watch watch = pendingCreates.poll();
       if (watch == null) {
         return;
       }
-      watch.createdAt = response.getHeader().getRevision();
+      watch.createdRevision = response.getHeader().getRevision();
       if (response.getCanceled()) {
         watch.receive(response);
         return;
@@ -279,9 +280,9 @@ final class OpenWatches {
     }
 
     @Override
-    public void ended(CallFailure why) {
+    public void ended(CallFailure cause) {
       synchronized (OpenWatches.this) {
-        failure = why;
+        failure = cause;
       }
     }
   }

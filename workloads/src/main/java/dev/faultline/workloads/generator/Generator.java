@@ -45,7 +45,7 @@ public interface Generator {
 
   /** Returns a generator that stops after {@code count} invocations. */
   default Generator limit(long count) {
-    return new Wrappers.Limited(this, count);
+    return new GeneratorDecorators.Limited(this, count);
   }
 
   /**
@@ -53,7 +53,7 @@ public interface Generator {
    * completed {@code ok}. The predicate must be pure.
    */
   default Generator limitOk(long count, Predicate<Operation> counted) {
-    return new Wrappers.LimitedOk(this, count, counted);
+    return new GeneratorDecorators.LimitedOk(this, count, counted);
   }
 
   /** Returns a generator that stops after one invocation. */
@@ -66,7 +66,8 @@ public interface Generator {
    * operations are in flight or this generator is pending.
    */
   default Generator timeLimit(Duration duration) {
-    return new Wrappers.TimeLimited(this, duration.toNanos(), Wrappers.TimeLimited.NOT_STARTED);
+    return new GeneratorDecorators.TimeLimited(
+        this, duration.toNanos(), GeneratorDecorators.TimeLimited.NOT_STARTED);
   }
 
   /**
@@ -75,7 +76,7 @@ public interface Generator {
    * a period in which nothing could be invoked.
    */
   default Generator stagger(double perSecond) {
-    return Wrappers.Paced.atRate(this, perSecond);
+    return GeneratorDecorators.Paced.atRate(this, perSecond);
   }
 
   /**
@@ -83,17 +84,17 @@ public interface Generator {
    * all threads.
    */
   default Generator delay(Duration gap) {
-    return Wrappers.Paced.withGap(this, gap.toNanos());
+    return GeneratorDecorators.Paced.withGap(this, gap.toNanos());
   }
 
   /** Returns a generator that repeats this one forever. */
   default Generator repeat() {
-    return new Wrappers.Repeated(this, this, Long.MAX_VALUE);
+    return new GeneratorDecorators.Repeated(this, this, Long.MAX_VALUE);
   }
 
   /** Returns a generator that runs this one {@code times} times in total. */
   default Generator repeat(long times) {
-    return new Wrappers.Repeated(this, this, times);
+    return new GeneratorDecorators.Repeated(this, this, times);
   }
 
   /**
@@ -106,7 +107,7 @@ public interface Generator {
 
   /** Returns a generator that waits until every thread is idle before it starts this one. */
   default Generator synchronize() {
-    return new Wrappers.Synchronized(this);
+    return new GeneratorDecorators.Synchronized(this);
   }
 
   /**
@@ -114,14 +115,15 @@ public interface Generator {
    * immediately if none match.
    */
   default Generator onThreads(IntPredicate predicate) {
-    return new Shares.Unassigned(threads -> new Wrappers.Within(threads.matching(predicate), this));
+    return new PartitionedGenerators.Lazy(
+        threads -> new GeneratorDecorators.OnThreads(threads.matching(predicate), this));
   }
 
   /**
    * Returns a generator that transforms every operation with {@code function}, which must be pure.
    */
   default Generator map(UnaryOperator<Operation> function) {
-    return new Wrappers.Mapped(this, function);
+    return new GeneratorDecorators.Mapped(this, function);
   }
 
   /**

@@ -15,22 +15,22 @@ public final class Generators {
 
   /** Returns a generator that emits nothing. */
   public static Generator nothing() {
-    return Choices.NOTHING;
+    return ChoiceGenerators.NOTHING;
   }
 
   /** Returns a generator that emits {@code operations} in order, each on any free thread. */
   public static Generator of(Operation... operations) {
-    return new Listed(List.of(operations), 0);
+    return new FromList(List.of(operations), 0);
   }
 
   /** Returns a generator that emits {@code operations} in order, each on any free thread. */
   public static Generator of(List<? extends Operation> operations) {
-    return new Listed(List.copyOf(operations), 0);
+    return new FromList(List.copyOf(operations), 0);
   }
 
   /** Returns an endless generator of operations from {@code source}, each on any free thread. */
   public static Generator draw(OperationSource source) {
-    return new Drawn(source);
+    return new FromSource(source);
   }
 
   /**
@@ -38,7 +38,7 @@ public final class Generators {
    * between parts.
    */
   public static Generator sequence(Generator... parts) {
-    return Choices.Chain.of(List.of(parts));
+    return ChoiceGenerators.Chain.of(List.of(parts));
   }
 
   /**
@@ -50,7 +50,7 @@ public final class Generators {
     for (Generator phase : phases) {
       parts.add(parts.isEmpty() ? phase : phase.synchronize());
     }
-    return Choices.Chain.of(parts);
+    return ChoiceGenerators.Chain.of(parts);
   }
 
   /**
@@ -59,7 +59,7 @@ public final class Generators {
   public static Generator mix(Generator... parts) {
     int[] weights = new int[parts.length];
     Arrays.fill(weights, 1);
-    return Choices.Mix.of(weights, parts);
+    return ChoiceGenerators.Mix.of(weights, parts);
   }
 
   /**
@@ -70,7 +70,7 @@ public final class Generators {
    * @param weights one non-negative weight per part
    */
   public static Generator mix(int[] weights, Generator... parts) {
-    return Choices.Mix.of(weights.clone(), parts);
+    return ChoiceGenerators.Mix.of(weights.clone(), parts);
   }
 
   /**
@@ -78,7 +78,7 @@ public final class Generators {
    * all of them are.
    */
   public static Generator any(Generator... parts) {
-    return new Choices.Any(new Parts(parts.clone()));
+    return new ChoiceGenerators.Any(new GeneratorArray(parts.clone()));
   }
 
   /**
@@ -86,7 +86,7 @@ public final class Generators {
    * part is.
    */
   public static Generator flipFlop(Generator... parts) {
-    return new Choices.FlipFlop(new Parts(parts.clone()), 0);
+    return new ChoiceGenerators.FlipFlop(new GeneratorArray(parts.clone()), 0);
   }
 
   /**
@@ -99,7 +99,7 @@ public final class Generators {
 
   /** Returns a generator that runs an independent copy of {@code generator} on each thread. */
   public static Generator eachThread(Generator generator) {
-    return Shares.EachThread.of(generator, false);
+    return PartitionedGenerators.EachThread.of(generator, false);
   }
 
   /**
@@ -107,7 +107,7 @@ public final class Generators {
    * process. A thread whose process is retired starts a new copy.
    */
   public static Generator eachProcess(Generator generator) {
-    return Shares.EachThread.of(generator, true);
+    return PartitionedGenerators.EachThread.of(generator, true);
   }
 
   /**
@@ -125,29 +125,29 @@ public final class Generators {
 
   /** Like {@link #perKey(int, KeyedGenerator)}, but finishes after {@code keyCount} keys. */
   public static Generator perKey(int groups, long keyCount, KeyedGenerator keys) {
-    return Shares.PerKey.of(groups, keyCount, keys);
+    return PartitionedGenerators.PerKey.of(groups, keyCount, keys);
   }
 
   /** Emits a fixed list of operations in order. */
-  private record Listed(List<Operation> operations, int index) implements Supply {
+  private record FromList(List<Operation> operations, int index) implements OnDemandGenerator {
 
     @Override
     public Step next(Context context) {
-      return index == operations.size() ? Step.DONE : Supply.super.next(context);
+      return index == operations.size() ? Step.DONE : OnDemandGenerator.super.next(context);
     }
 
     @Override
-    public Draw draw(Context context, int thread) {
-      return new Draw(operations.get(index), new Listed(operations, index + 1));
+    public NextOperation draw(Context context, int thread) {
+      return new NextOperation(operations.get(index), new FromList(operations, index + 1));
     }
   }
 
   /** Emits operations from a function, forever. */
-  private record Drawn(OperationSource source) implements Supply {
+  private record FromSource(OperationSource source) implements OnDemandGenerator {
 
     @Override
-    public Draw draw(Context context, int thread) {
-      return new Draw(source.draw(context), this);
+    public NextOperation draw(Context context, int thread) {
+      return new NextOperation(source.draw(context), this);
     }
   }
 }

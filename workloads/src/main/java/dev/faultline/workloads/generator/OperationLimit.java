@@ -9,7 +9,8 @@ import java.util.random.RandomGenerator;
  * affected nor observed the key do not count. Otherwise an outage would use up the key before its
  * effects on that key could be observed.
  */
-public record OperationLimit(String key, Generator inner, long left) implements Wrapper {
+public record OperationLimit(String key, Generator inner, long remaining)
+    implements GeneratorDecorator {
 
   /**
    * Returns a generator with a random limit between 90% and 100% of {@code max} operations, so that
@@ -22,32 +23,32 @@ public record OperationLimit(String key, Generator inner, long left) implements 
   }
 
   @Override
-  public OperationLimit around(Generator next) {
-    return new OperationLimit(key, next, left);
+  public OperationLimit withInner(Generator next) {
+    return new OperationLimit(key, next, remaining);
   }
 
   @Override
   public Step next(Context context) {
-    return left <= 0 ? Step.DONE : Wrapper.super.next(context);
+    return remaining <= 0 ? Step.DONE : GeneratorDecorator.super.next(context);
   }
 
   @Override
   public Generator update(Context context, OperationEvent event) {
-    int more =
+    int delta =
         !key.equals(event.operation().key())
             ? 0
             : switch (event) {
               case OperationEvent.Invoked unused -> -1;
-              case OperationEvent.Completed completed -> isVain(completed) ? 1 : 0;
+              case OperationEvent.Completed completed -> hadNoEffect(completed) ? 1 : 0;
             };
-    return new OperationLimit(key, inner.update(context, event), left + more);
+    return new OperationLimit(key, inner.update(context, event), remaining + delta);
   }
 
   /**
    * Reports whether the operation neither affected nor observed the key. An indeterminate write may
    * still take effect.
    */
-  private static boolean isVain(OperationEvent.Completed completed) {
+  private static boolean hadNoEffect(OperationEvent.Completed completed) {
     return switch (completed.outcome()) {
       case Outcome.Ok unused -> false;
       case Outcome.Fail(OperationError error) ->

@@ -38,15 +38,17 @@ public final class Reservation {
    * threads remain, {@code generator} never runs.
    */
   public Generator rest(Generator generator) {
-    return new Shares.Unassigned(threads -> {
+    return new PartitionedGenerators.Lazy(threads -> {
       Generator[] assigned = new Generator[parts.size() + 1];
       int rank = 0;
       for (int i = 0; i < parts.size(); i++) {
         int end = Math.min(threads.size(), rank + parts.get(i).threads());
-        assigned[i] = new Wrappers.Within(threads.slice(rank, end), parts.get(i).generator());
+        assigned[i] =
+            new GeneratorDecorators.OnThreads(threads.slice(rank, end), parts.get(i).generator());
         rank = end;
       }
-      assigned[parts.size()] = new Wrappers.Within(threads.slice(rank, threads.size()), generator);
+      assigned[parts.size()] =
+          new GeneratorDecorators.OnThreads(threads.slice(rank, threads.size()), generator);
       return Generators.any(assigned);
     });
   }

@@ -12,25 +12,25 @@ import java.util.Map;
  * a run, not the main phase, because every update copies the attempts in flight.
  *
  * @param inner the generator of operations that have not been tried yet
- * @param underWay the attempts in flight, by thread
- * @param failed the pending retries, oldest first
+ * @param inFlight the attempts in flight, by thread
+ * @param pendingRetries the pending retries, oldest first
  */
 record UntilOk(
     Generator inner,
-    int tries,
+    int maxAttempts,
     long pauseNanos,
-    Map<Integer, Attempt> underWay,
-    List<Attempt> failed)
+    Map<Integer, Attempt> inFlight,
+    List<Attempt> pendingRetries)
     implements Generator {
 
   /** One attempt at an operation, with its number (from 1) and its earliest start time. */
   record Attempt(Operation operation, int number, long notBeforeNanos) {}
 
-  static UntilOk of(Generator inner, int tries, long pauseNanos) {
-    if (tries < 1) {
-      throw new IllegalArgumentException("tries must be at least 1, not " + tries);
+  static UntilOk of(Generator inner, int maxAttempts, long pauseNanos) {
+    if (maxAttempts < 1) {
+      throw new IllegalArgumentException("tries must be at least 1, not " + maxAttempts);
     }
-    return new UntilOk(inner, tries, pauseNanos, Map.of(), List.of());
+    return new UntilOk(inner, maxAttempts, pauseNanos, Map.of(), List.of());
   }
 
   @Override
@@ -39,51 +39,55 @@ record UntilOk(
       return Step.Pending.untilEvent(this);
     }
     long now = context.nowNanos();
-    long dueNanos = failed.isEmpty() ? Long.MAX_VALUE : failed.getFirst().notBeforeNanos();
+    long dueNanos =
+        pendingRetries.isEmpty() ? Long.MAX_VALUE : pendingRetries.getFirst().notBeforeNanos();
     if (dueNanos <= now) {
-      Attempt attempt = failed.getFirst();
+      Attempt attempt = pendingRetries.getFirst();
       int thread = context.free().any(context.random());
       return new Step.Emit(
           new Invocation(now, thread, attempt.operation()),
-          starting(thread, attempt, inner, failed.subList(1, failed.size())));
+          withAttemptStarted(
+              thread, attempt, inner, pendingRetries.subList(1, pendingRetries.size())));
     }
     return switch (inner.next(context)) {
       case Step.Emit(Invocation invocation, Generator rest) -> {
         Attempt first = new Attempt(invocation.operation(), 1, now);
-        yield new Step.Emit(invocation, starting(invocation.thread(), first, rest, failed));
+        yield new Step.Emit(
+            invocation, withAttemptStarted(invocation.thread(), first, rest, pendingRetries));
       }
       case Step.Pending(Generator rest, long untilNanos) ->
           new Step.Pending(
-              new UntilOk(rest, tries, pauseNanos, underWay, failed),
+              new UntilOk(rest, maxAttempts, pauseNanos, inFlight, pendingRetries),
               Math.min(untilNanos, dueNanos));
       case Step.Done done ->
-          failed.isEmpty() && underWay.isEmpty() ? done : new Step.Pending(this, dueNanos);
+          pendingRetries.isEmpty() && inFlight.isEmpty() ? done : new Step.Pending(this, dueNanos);
     };
   }
 
   @Override
   public Generator update(Context context, OperationEvent event) {
     Generator updated = inner.update(context, event);
-    Attempt attempt = underWay.get(event.thread());
+    Attempt attempt = inFlight.get(event.thread());
     if (attempt == null
         || !attempt.operation().equals(event.operation())
         || !(event instanceof OperationEvent.Completed completed)) {
-      return new UntilOk(updated, tries, pauseNanos, underWay, failed);
+      return new UntilOk(updated, maxAttempts, pauseNanos, inFlight, pendingRetries);
     }
-    Map<Integer, Attempt> left = new LinkedHashMap<>(underWay);
-    left.remove(event.thread());
-    List<Attempt> again = failed;
-    if (!(completed.outcome() instanceof Outcome.Ok) && attempt.number() < tries) {
-      again = new ArrayList<>(failed);
-      again.add(
+    Map<Integer, Attempt> stillInFlight = new LinkedHashMap<>(inFlight);
+    stillInFlight.remove(event.thread());
+    List<Attempt> retries = pendingRetries;
+    if (!(completed.outcome() instanceof Outcome.Ok) && attempt.number() < maxAttempts) {
+      retries = new ArrayList<>(pendingRetries);
+      retries.add(
           new Attempt(attempt.operation(), attempt.number() + 1, event.timeNanos() + pauseNanos));
     }
-    return new UntilOk(updated, tries, pauseNanos, left, again);
+    return new UntilOk(updated, maxAttempts, pauseNanos, stillInFlight, retries);
   }
 
-  private UntilOk starting(int thread, Attempt attempt, Generator rest, List<Attempt> again) {
-    Map<Integer, Attempt> next = new LinkedHashMap<>(underWay);
+  private UntilOk withAttemptStarted(
+      int thread, Attempt attempt, Generator rest, List<Attempt> retries) {
+    Map<Integer, Attempt> next = new LinkedHashMap<>(inFlight);
     next.put(thread, attempt);
-    return new UntilOk(rest, tries, pauseNanos, next, List.copyOf(again));
+    return new UntilOk(rest, maxAttempts, pauseNanos, next, List.copyOf(retries));
   }
 }

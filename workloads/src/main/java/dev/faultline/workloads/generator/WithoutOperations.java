@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  * generator sees each of them fail at once, so it does not wait for a result.
  */
 public record WithoutOperations(Generator inner, Predicate<Operation> isOmitted)
-    implements Wrapper {
+    implements GeneratorDecorator {
 
   private static final Outcome SKIPPED =
       new Outcome.Fail(new OperationError("skipped", "this run omits such operations", true));
@@ -19,7 +19,7 @@ public record WithoutOperations(Generator inner, Predicate<Operation> isOmitted)
   private static final long PAUSE_NANOS = 1_000_000;
 
   @Override
-  public Generator around(Generator next) {
+  public Generator withInner(Generator next) {
     return new WithoutOperations(next, isOmitted);
   }
 
@@ -27,15 +27,15 @@ public record WithoutOperations(Generator inner, Predicate<Operation> isOmitted)
   public Step emit(Context context, Invocation invocation, Generator rest) {
     Operation operation = invocation.operation();
     if (!isOmitted.test(operation)) {
-      return new Step.Emit(invocation, around(rest));
+      return new Step.Emit(invocation, withInner(rest));
     }
     long now = context.nowNanos();
     int thread = invocation.thread();
     int process = context.process(thread);
-    Generator after =
+    Generator updated =
         rest.update(context, new OperationEvent.Invoked(now, thread, process, operation))
             .update(
                 context, new OperationEvent.Completed(now, thread, process, operation, SKIPPED));
-    return new Step.Pending(around(after), now + PAUSE_NANOS);
+    return new Step.Pending(withInner(updated), now + PAUSE_NANOS);
   }
 }

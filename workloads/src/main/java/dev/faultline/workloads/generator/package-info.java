@@ -18,7 +18,7 @@
  * result includes the generator's successor. {@code update} notifies a generator of an event, and
  * also returns its successor. The driver (the harness's interpreter, or {@code GeneratorSimulation}
  * in tests) owns time and threads. A generator that decorates another is a {@link
- * dev.faultline.workloads.generator.Wrapper}.
+ * dev.faultline.workloads.generator.GeneratorDecorator}.
  *
  * <p>Two rules differ from Jepsen's. First, a pending generator states the latest time at which to
  * query it again, so that the driver need not poll, and a time limit expires on time even if

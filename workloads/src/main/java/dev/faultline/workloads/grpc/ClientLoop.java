@@ -10,7 +10,7 @@ import java.time.Duration;
 public interface ClientLoop {
 
   /** The client's end of a connection. Data arrives in the order in which it was sent. */
-  interface Wire {
+  interface ClientSocket {
 
     /** Queues all of {@code data} for sending. */
     void send(byte[] data);
@@ -30,24 +30,24 @@ public interface ClientLoop {
     void received(byte[] data, int length);
 
     /**
-     * Reports that the connection could not be established or was lost. {@code why} is a
+     * Reports that the connection could not be established or was lost. {@code reason} is a
      * human-readable reason.
      */
-    void broken(String why);
+    void connectionFailed(String reason);
 
     /** Reports that the server has closed the connection in an orderly way, with no data lost. */
-    default void closedByServer(String why) {
-      broken(why);
+    default void closedByServer(String reason) {
+      connectionFailed(reason);
     }
   }
 
   /**
    * Starts connecting to {@code server}. {@code listener} is not called before this method returns.
    */
-  Wire dial(InetSocketAddress server, Listener listener);
+  ClientSocket dial(InetSocketAddress server, Listener listener);
 
   /** Schedules {@code task} to run after {@code delay}, and returns an action that cancels it. */
-  Runnable after(Duration delay, Runnable task);
+  Runnable schedule(Duration delay, Runnable task);
 
   /** Returns the URI scheme of HTTP over this loop's connections: {@code https} if they use TLS. */
   default String scheme() {

@@ -12,19 +12,19 @@ final class Frames {
 
   static final int DATA = 0;
   static final int HEADERS = 1;
-  static final int RESET = 3;
+  static final int RST_STREAM = 3;
   static final int SETTINGS = 4;
   static final int PING = 6;
-  static final int GO_AWAY = 7;
-  static final int WINDOW = 8;
+  static final int GOAWAY = 7;
+  static final int WINDOW_UPDATE = 8;
 
   // Flags.
-  static final int ACKNOWLEDGED = 1;
-  static final int END_OF_STREAM = 1;
-  private static final int END_OF_HEADERS = 4;
+  static final int ACK = 1;
+  static final int END_STREAM = 1;
+  private static final int END_HEADERS = 4;
 
-  static final int WINDOW_SETTING = 4;
-  static final int CANCELLED = 8;
+  static final int SETTINGS_INITIAL_WINDOW_SIZE = 4;
+  static final int ERROR_CANCEL = 8;
 
   private static final byte[] PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -32,26 +32,26 @@ final class Frames {
   /** The initial size of every flow-control window, until a peer announces another. */
   static final int DEFAULT_WINDOW_BYTES = (1 << 16) - 1;
 
-  private static final int PUSH_SETTING = 2;
+  private static final int SETTINGS_ENABLE_PUSH = 2;
   private static final int SETTING_BYTES = 6;
 
-  private final ByteBuf all = Unpooled.buffer();
+  private final ByteBuf buffer = Unpooled.buffer();
 
   /**
    * Returns the client connection preface. It disables push, sets the receive window of each
    * stream, and extends that of the connection to the maximum.
    */
-  static byte[] greeting(int streamWindowBytes) {
+  static byte[] connectionPreface(int streamWindowBytes) {
     Frames frames = new Frames();
-    frames.all.writeBytes(PREFACE);
+    frames.buffer.writeBytes(PREFACE);
     frames
         .add(SETTINGS, 0, 0, 2 * SETTING_BYTES)
-        .writeShort(PUSH_SETTING)
+        .writeShort(SETTINGS_ENABLE_PUSH)
         .writeInt(0)
-        .writeShort(WINDOW_SETTING)
+        .writeShort(SETTINGS_INITIAL_WINDOW_SIZE)
         .writeInt(streamWindowBytes);
-    frames.addNumber(WINDOW, 0, Integer.MAX_VALUE - DEFAULT_WINDOW_BYTES);
-    return frames.take();
+    frames.addIntFrame(WINDOW_UPDATE, 0, Integer.MAX_VALUE - DEFAULT_WINDOW_BYTES);
+    return frames.drain();
   }
 
   /**
@@ -59,10 +59,10 @@ final class Frames {
    * bytes of payload.
    */
   ByteBuf add(int type, int flags, int stream, int length) {
-    return all.writeMedium(length).writeByte(type).writeByte(flags).writeInt(stream);
+    return buffer.writeMedium(length).writeByte(type).writeByte(flags).writeInt(stream);
   }
 
-  void addNumber(int type, int stream, int number) {
+  void addIntFrame(int type, int stream, int number) {
     add(type, 0, stream, Integer.BYTES).writeInt(number);
   }
 
@@ -71,29 +71,29 @@ final class Frames {
       int stream, String scheme, String authority, String method, @Nullable Duration timeout) {
     ByteBuf headers = Unpooled.buffer().writeByte(0x83); // POST
     headers.writeByte(scheme.equals("https") ? 0x87 : 0x86);
-    text(headers.writeByte(4), "/" + method);
-    text(headers.writeByte(1), authority);
-    text(headers.writeByte(0x0f).writeByte(0x10), "application/grpc"); // content-type
-    text(text(headers.writeByte(0), "te"), "trailers");
+    writeString(headers.writeByte(4), "/" + method);
+    writeString(headers.writeByte(1), authority);
+    writeString(headers.writeByte(0x0f).writeByte(0x10), "application/grpc"); // content-type
+    writeString(writeString(headers.writeByte(0), "te"), "trailers");
     if (timeout != null) {
-      text(text(headers.writeByte(0), "grpc-timeout"), timeout.toMillis() + "m");
+      writeString(writeString(headers.writeByte(0), "grpc-timeout"), timeout.toMillis() + "m");
     }
-    add(HEADERS, END_OF_HEADERS, stream, headers.readableBytes()).writeBytes(headers);
+    add(HEADERS, END_HEADERS, stream, headers.readableBytes()).writeBytes(headers);
   }
 
-  private static ByteBuf text(ByteBuf to, String text) {
-    to.writeByte(text.length()).writeCharSequence(text, StandardCharsets.US_ASCII);
-    return to;
+  private static ByteBuf writeString(ByteBuf out, String text) {
+    out.writeByte(text.length()).writeCharSequence(text, StandardCharsets.US_ASCII);
+    return out;
   }
 
   boolean isEmpty() {
-    return !all.isReadable();
+    return !buffer.isReadable();
   }
 
   /** Returns the buffered frames and clears the buffer. */
-  byte[] take() {
-    byte[] taken = ByteBufUtil.getBytes(all);
-    all.clear();
-    return taken;
+  byte[] drain() {
+    byte[] bytes = ByteBufUtil.getBytes(buffer);
+    buffer.clear();
+    return bytes;
   }
 }

@@ -39,27 +39,27 @@ final class GrpcConnection implements ClientLoop.Listener {
    */
   private static final Duration MAX_PING_ACK_DELAY = Duration.ofSeconds(1);
 
-  private static final int HEAD_BYTES = 9;
-  private static final int MAX_BYTES = 1 << 14;
-  private static final int MESSAGE_HEAD_BYTES = 5;
+  private static final int FRAME_HEADER_BYTES = 9;
+  private static final int MAX_FRAME_BYTES = 1 << 14;
+  private static final int MESSAGE_PREFIX_BYTES = 5;
 
   private final ClientLoop loop;
   private final String authority;
   private final int streamWindowBytes;
-  private final ClientLoop.Wire wire;
+  private final ClientLoop.ClientSocket socket;
   private final Http2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
   private final ByteBuf in = Unpooled.buffer();
   private final Frames out = new Frames();
   private final Map<Integer, Call<?>> calls = new LinkedHashMap<>();
-  private int lastStream = -1;
-  private long window = DEFAULT_WINDOW_BYTES;
-  private int windowOfStreams = DEFAULT_WINDOW_BYTES;
+  private int lastStreamId = -1;
+  private long connectionSendWindow = DEFAULT_WINDOW_BYTES;
+  private int initialStreamWindow = DEFAULT_WINDOW_BYTES;
 
   /** The number of bytes received since the last WINDOW_UPDATE was sent. */
-  private int received;
+  private int receivedBytes;
 
   private boolean isReady;
-  private boolean isOver;
+  private boolean isShutdown;
 
   /**
    * Starts connecting.
@@ -70,19 +70,19 @@ final class GrpcConnection implements ClientLoop.Listener {
     this.streamWindowBytes = streamWindowBytes;
     this.loop = loop;
     this.authority = server.getAddress().getHostAddress() + ":" + server.getPort();
-    this.wire = loop.dial(server, this);
+    this.socket = loop.dial(server, this);
   }
 
   /** Reports whether this connection no longer accepts calls. */
-  boolean isOver() {
-    return isOver;
+  boolean isShutdown() {
+    return isShutdown;
   }
 
   /** Closes the connection, and fails all calls in flight with {@code status}. */
-  void close(String status, String why) {
-    isOver = true;
-    wire.close();
-    List.copyOf(calls.values()).forEach(call -> call.fail(status, why));
+  void close(String status, String reason) {
+    isShutdown = true;
+    socket.close();
+    List.copyOf(calls.values()).forEach(call -> call.fail(status, reason));
   }
 
   /** One gRPC call, which is an HTTP/2 stream of one or more requests and their responses. */
@@ -90,12 +90,12 @@ final class GrpcConnection implements ClientLoop.Listener {
 
     private final int stream;
     private final Parser<A> parser;
-    private final Consumer<A> responses;
-    private final Consumer<@Nullable CallFailure> end;
-    private final Runnable noDeadline;
+    private final Consumer<A> onResponse;
+    private final Consumer<@Nullable CallFailure> onEnd;
+    private final Runnable cancelDeadline;
     private final ByteBuf requests = Unpooled.buffer();
     private final ByteBuf response = Unpooled.buffer();
-    private long room = windowOfStreams;
+    private long streamSendWindow = initialStreamWindow;
     private boolean hasAllRequests;
     private boolean isReading = true;
 
@@ -106,22 +106,22 @@ final class GrpcConnection implements ClientLoop.Listener {
      * Starts a call.
      *
      * @param timeout null if the call has no deadline
-     * @param end called once when the call ends, with null on success
+     * @param onEnd called once when the call ends, with null on success
      */
     Call(
         MethodDescriptor<?, A> method,
         @Nullable Duration timeout,
-        Consumer<A> responses,
-        Consumer<@Nullable CallFailure> end) {
+        Consumer<A> onResponse,
+        Consumer<@Nullable CallFailure> onEnd) {
       this.parser = parser(method);
-      lastStream += 2;
-      this.stream = lastStream;
-      this.responses = responses;
-      this.end = end;
-      this.noDeadline =
+      lastStreamId += 2;
+      this.stream = lastStreamId;
+      this.onResponse = onResponse;
+      this.onEnd = onEnd;
+      this.cancelDeadline =
           timeout == null
               ? () -> {}
-              : loop.after(
+              : loop.schedule(
                   timeout, () -> cancel("DEADLINE_EXCEEDED", "no response before the deadline"));
       calls.put(stream, this);
       out.addHeaders(stream, loop.scheme(), authority, method.getFullMethodName(), timeout);
@@ -140,13 +140,14 @@ final class GrpcConnection implements ClientLoop.Listener {
 
     /** Writes as much of the buffered requests as the flow-control windows allow. */
     private void send() {
-      while (requests.isReadable() && Math.min(window, room) > 0) {
-        int maxBytes = (int) Math.min(MAX_BYTES, Math.min(window, room));
+      while (requests.isReadable() && Math.min(connectionSendWindow, streamSendWindow) > 0) {
+        int maxBytes =
+            (int) Math.min(MAX_FRAME_BYTES, Math.min(connectionSendWindow, streamSendWindow));
         ByteBuf part = requests.readSlice(Math.min(maxBytes, requests.readableBytes()));
-        window -= part.readableBytes();
-        room -= part.readableBytes();
+        connectionSendWindow -= part.readableBytes();
+        streamSendWindow -= part.readableBytes();
         boolean isLast = hasAllRequests && !requests.isReadable();
-        out.add(DATA, isLast ? END_OF_STREAM : 0, stream, part.readableBytes()).writeBytes(part);
+        out.add(DATA, isLast ? END_STREAM : 0, stream, part.readableBytes()).writeBytes(part);
       }
     }
 
@@ -158,45 +159,45 @@ final class GrpcConnection implements ClientLoop.Listener {
 
     private void extendWindow() {
       if (isReading && unacknowledged > streamWindowBytes / 2 && calls.containsKey(stream)) {
-        out.addNumber(WINDOW, stream, unacknowledged);
+        out.addIntFrame(WINDOW_UPDATE, stream, unacknowledged);
         unacknowledged = 0;
         flush();
       }
     }
 
     /** Handles the payload of a DATA frame, which may end in the middle of a message. */
-    private void hear(ByteBuf part) throws InvalidProtocolBufferException {
+    private void onData(ByteBuf part) throws InvalidProtocolBufferException {
       unacknowledged += part.readableBytes();
       extendWindow();
       response.writeBytes(part);
-      while (response.readableBytes() >= MESSAGE_HEAD_BYTES) {
+      while (response.readableBytes() >= MESSAGE_PREFIX_BYTES) {
         int length = response.getInt(response.readerIndex() + 1);
-        if (response.readableBytes() < MESSAGE_HEAD_BYTES + length) {
+        if (response.readableBytes() < MESSAGE_PREFIX_BYTES + length) {
           break;
         }
-        response.skipBytes(MESSAGE_HEAD_BYTES);
-        responses.accept(parser.parseFrom(ByteBufUtil.getBytes(response.readSlice(length))));
+        response.skipBytes(MESSAGE_PREFIX_BYTES);
+        onResponse.accept(parser.parseFrom(ByteBufUtil.getBytes(response.readSlice(length))));
       }
       response.discardReadBytes();
     }
 
     /** Resets the stream and fails the call, unless it has already ended. */
-    void cancel(String status, String why) {
+    void cancel(String status, String reason) {
       if (calls.containsKey(stream)) {
-        out.addNumber(RESET, stream, CANCELLED);
+        out.addIntFrame(RST_STREAM, stream, ERROR_CANCEL);
         flush();
-        fail(status, why);
+        fail(status, reason);
       }
     }
 
-    private void fail(String status, String why) {
-      end(new CallFailure(status, why, isReady));
+    private void fail(String status, String reason) {
+      finish(new CallFailure(status, reason, isReady));
     }
 
-    private void end(@Nullable CallFailure failure) {
+    private void finish(@Nullable CallFailure failure) {
       if (calls.remove(stream) != null) {
-        noDeadline.run();
-        end.accept(failure);
+        cancelDeadline.run();
+        onEnd.accept(failure);
       }
     }
   }
@@ -214,7 +215,7 @@ final class GrpcConnection implements ClientLoop.Listener {
 
   private void flush() {
     if (isReady && !out.isEmpty()) {
-      wire.send(out.take());
+      socket.send(out.drain());
     }
   }
 
@@ -222,25 +223,25 @@ final class GrpcConnection implements ClientLoop.Listener {
 
   @Override
   public void connected() {
-    wire.send(Frames.greeting(streamWindowBytes));
+    socket.send(Frames.connectionPreface(streamWindowBytes));
   }
 
   @Override
-  public void broken(String why) {
-    close("UNAVAILABLE", why);
+  public void connectionFailed(String reason) {
+    close("UNAVAILABLE", reason);
   }
 
   @Override
   public void received(byte[] data, int length) {
     in.writeBytes(data, 0, length);
     try {
-      while (in.readableBytes() >= HEAD_BYTES
-          && in.readableBytes() >= HEAD_BYTES + in.getUnsignedMedium(in.readerIndex())) {
+      while (in.readableBytes() >= FRAME_HEADER_BYTES
+          && in.readableBytes() >= FRAME_HEADER_BYTES + in.getUnsignedMedium(in.readerIndex())) {
         int size = in.readUnsignedMedium();
         int type = in.readByte();
         int flags = in.readByte();
         int stream = in.readInt() & Integer.MAX_VALUE;
-        take(type, flags, stream, in.readSlice(size));
+        handleFrame(type, flags, stream, in.readSlice(size));
       }
     } catch (Http2Exception
         | InvalidProtocolBufferException
@@ -255,50 +256,50 @@ final class GrpcConnection implements ClientLoop.Listener {
    * Handles one incoming frame. Padding and CONTINUATION frames are not supported, because gRPC
    * servers do not use them.
    */
-  private void take(int type, int flags, int stream, ByteBuf frame)
+  private void handleFrame(int type, int flags, int stream, ByteBuf frame)
       throws Http2Exception, InvalidProtocolBufferException {
     Call<?> call = calls.get(stream);
     switch (type) {
       case DATA -> {
-        received += frame.readableBytes();
-        if (received > Integer.MAX_VALUE / 2) {
-          out.addNumber(WINDOW, 0, received);
-          received = 0;
+        receivedBytes += frame.readableBytes();
+        if (receivedBytes > Integer.MAX_VALUE / 2) {
+          out.addIntFrame(WINDOW_UPDATE, 0, receivedBytes);
+          receivedBytes = 0;
           flush();
         }
         if (call != null) {
-          call.hear(frame);
+          call.onData(frame);
         }
       }
       case HEADERS -> {
         Http2Headers headers = decoder.decodeHeaders(stream, frame);
-        if (call != null && (flags & END_OF_STREAM) != 0) {
-          call.end(failure(headers));
+        if (call != null && (flags & END_STREAM) != 0) {
+          call.finish(failure(headers));
         }
       }
-      case RESET -> {
+      case RST_STREAM -> {
         if (call != null) {
           call.fail("UNAVAILABLE", "the server reset the stream: " + frame.readInt());
         }
       }
       case SETTINGS -> {
-        if ((flags & ACKNOWLEDGED) == 0) {
-          takeSettings(frame);
+        if ((flags & ACK) == 0) {
+          applySettings(frame);
         }
       }
       case PING -> {
-        if ((flags & ACKNOWLEDGED) == 0) {
-          out.add(PING, ACKNOWLEDGED, 0, frame.readableBytes()).writeBytes(frame);
-          loop.after(MAX_PING_ACK_DELAY, this::flush);
+        if ((flags & ACK) == 0) {
+          out.add(PING, ACK, 0, frame.readableBytes()).writeBytes(frame);
+          loop.schedule(MAX_PING_ACK_DELAY, this::flush);
         }
       }
-      case GO_AWAY -> isOver = true; // Unanswered calls fail when the connection closes.
-      case WINDOW -> {
-        int more = frame.readInt();
+      case GOAWAY -> isShutdown = true; // Unanswered calls fail when the connection closes.
+      case WINDOW_UPDATE -> {
+        int increment = frame.readInt();
         if (stream == 0) {
-          window += more;
+          connectionSendWindow += increment;
         } else if (call != null) {
-          call.room += more;
+          call.streamSendWindow += increment;
         }
         calls.values().forEach(Call::send);
         flush();
@@ -307,16 +308,16 @@ final class GrpcConnection implements ClientLoop.Listener {
     }
   }
 
-  private void takeSettings(ByteBuf settings) {
+  private void applySettings(ByteBuf settings) {
     while (settings.isReadable()) {
       int name = settings.readUnsignedShort();
       int value = settings.readInt();
-      if (name == WINDOW_SETTING) {
-        calls.values().forEach(call -> call.room += value - windowOfStreams);
-        windowOfStreams = value;
+      if (name == SETTINGS_INITIAL_WINDOW_SIZE) {
+        calls.values().forEach(call -> call.streamSendWindow += value - initialStreamWindow);
+        initialStreamWindow = value;
       }
     }
-    out.add(SETTINGS, ACKNOWLEDGED, 0, 0);
+    out.add(SETTINGS, ACK, 0, 0);
     isReady = true;
     calls.values().forEach(Call::send);
     flush();

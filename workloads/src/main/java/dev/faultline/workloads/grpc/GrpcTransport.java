@@ -60,7 +60,7 @@ public final class GrpcTransport implements EtcdTransport {
   private final InetSocketAddress node;
   private final Duration timeout;
   private final Client client =
-      new MessageClient(this::ask, new ChannelWatches(this::openBriefWatch));
+      new MessageClient(this::unaryCall, new ChannelWatches(this::openWatchWithTimeout));
   private @Nullable GrpcConnection connection;
 
   /** The connection of long-lived watch streams, whose small windows a slow reader soon fills. */
@@ -89,30 +89,30 @@ public final class GrpcTransport implements EtcdTransport {
   }
 
   @SuppressWarnings("unchecked") // All of etcd's responses are protobuf messages.
-  private CompletableFuture<? extends Message> ask(Message request) {
+  private CompletableFuture<? extends Message> unaryCall(Message request) {
     var method = (MethodDescriptor<?, ? extends Message>) METHODS.get(request.getClass());
-    return ask(Objects.requireNonNull(method), request, timeout);
+    return unaryCall(Objects.requireNonNull(method), request, timeout);
   }
 
   /**
    * Makes a unary call, once. The result fails with a {@link CallFailure} if no response arrives in
    * time.
    */
-  public <A> CompletableFuture<A> ask(
+  public <A> CompletableFuture<A> unaryCall(
       MethodDescriptor<?, A> method, Message request, Duration timeout) {
-    CompletableFuture<A> answer = new CompletableFuture<>();
+    CompletableFuture<A> result = new CompletableFuture<>();
     AtomicReference<@Nullable A> response = new AtomicReference<>();
     var call =
-        begin(
+        startCall(
             method,
             timeout,
             response::set,
             failure -> {
-              A heard = response.get();
-              if (failure == null && heard != null) {
-                answer.complete(heard);
+              A reply = response.get();
+              if (failure == null && reply != null) {
+                result.complete(reply);
               } else {
-                answer.completeExceptionally(
+                result.completeExceptionally(
                     failure != null
                         ? failure
                         : new CallFailure("INTERNAL", "the call ended without a response", true));
@@ -121,7 +121,7 @@ public final class GrpcTransport implements EtcdTransport {
     if (call != null) {
       call.request(request, /* isLast= */ true);
     }
-    return answer;
+    return result;
   }
 
   @Override
@@ -129,7 +129,7 @@ public final class GrpcTransport implements EtcdTransport {
     return openWatch(first, listener, null);
   }
 
-  private WatchChannel openBriefWatch(WatchRequest first, WatchChannel.Listener listener) {
+  private WatchChannel openWatchWithTimeout(WatchRequest first, WatchChannel.Listener listener) {
     return openWatch(first, listener, timeout);
   }
 
@@ -137,7 +137,7 @@ public final class GrpcTransport implements EtcdTransport {
       WatchRequest first, WatchChannel.Listener listener, @Nullable Duration lifetime) {
     WatchChannel channel =
         new WatchCall(
-            begin(
+            startCall(
                 WatchGrpc.getWatchMethod(),
                 lifetime,
                 listener::received,
@@ -178,46 +178,46 @@ public final class GrpcTransport implements EtcdTransport {
    *
    * @param timeout null for a long-lived watch stream
    */
-  private <A> GrpcConnection.@Nullable Call<A> begin(
+  private <A> GrpcConnection.@Nullable Call<A> startCall(
       MethodDescriptor<?, A> method,
       @Nullable Duration timeout,
-      Consumer<A> responses,
-      Consumer<@Nullable CallFailure> end) {
+      Consumer<A> onResponse,
+      Consumer<@Nullable CallFailure> onEnd) {
     if (isClosed) {
-      end.accept(new CallFailure("CANCELLED", "the client is closed", false));
+      onEnd.accept(new CallFailure("CANCELLED", "the client is closed", false));
       return null;
     }
-    GrpcConnection used = timeout == null ? watchConnection() : connection();
-    return used
+    GrpcConnection callConnection = timeout == null ? watchConnection() : connection();
+    return callConnection
     .new Call<>(
         method,
         timeout,
-        responses,
+        onResponse,
         failure -> {
           if (failure != null && failure.requiresReconnect()) {
-            used.close("UNAVAILABLE", "the connection was closed after a failed call");
+            callConnection.close("UNAVAILABLE", "the connection was closed after a failed call");
           }
-          end.accept(failure);
+          onEnd.accept(failure);
         });
   }
 
   private GrpcConnection connection() {
-    if (connection == null || connection.isOver()) {
+    if (connection == null || connection.isShutdown()) {
       connection = new GrpcConnection(loop, node, Integer.MAX_VALUE);
     }
     return connection;
   }
 
   private GrpcConnection watchConnection() {
-    if (watchConnection == null || watchConnection.isOver()) {
+    if (watchConnection == null || watchConnection.isShutdown()) {
       watchConnection = new GrpcConnection(loop, node, Frames.DEFAULT_WINDOW_BYTES);
     }
     return watchConnection;
   }
 
   @Override
-  public void later(Duration delay, Runnable task) {
-    loop.after(delay, task);
+  public void schedule(Duration delay, Runnable task) {
+    loop.schedule(delay, task);
   }
 
   /** Closes the connection, and cancels the calls in flight. */

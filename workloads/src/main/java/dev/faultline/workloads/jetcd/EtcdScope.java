@@ -93,14 +93,14 @@ public final class EtcdScope {
     return request.toBuilder().setID(id).build();
   }
 
-  void granted(long id) {
+  void recordGranted(long id) {
     if (!ownsLease(id)) {
       assignedLeases.add(id);
       requestedLeases.add(id);
     }
   }
 
-  void revoked(long id) {
+  void recordRevoked(long id) {
     requestedLeases.remove(id);
   }
 

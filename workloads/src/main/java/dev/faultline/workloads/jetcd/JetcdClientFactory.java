@@ -66,8 +66,8 @@ public final class JetcdClientFactory implements ClientFactory {
   private final Duration deadline;
   private final @Nullable SslContext tls;
   private final @Nullable EtcdScope scope;
-  private final Vertx vertx = Vertx.vertx(small());
-  private final ExecutorService opener =
+  private final Vertx vertx = Vertx.vertx(minimalVertxOptions());
+  private final ExecutorService openExecutor =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("etcd-client-opener").factory());
 
@@ -111,7 +111,7 @@ public final class JetcdClientFactory implements ClientFactory {
     }
     this.endpoints = Collections.unmodifiableMap(new LinkedHashMap<>(endpoints));
     this.deadline = deadline;
-    this.tls = tls == null ? null : http2(tls);
+    this.tls = tls == null ? null : http2SslContext(tls);
     this.scope = scope;
   }
 
@@ -119,7 +119,7 @@ public final class JetcdClientFactory implements ClientFactory {
    * Returns a Netty client SSL context that wraps {@code context} and negotiates HTTP/2 through
    * ALPN.
    */
-  public static SslContext http2(SSLContext context) {
+  public static SslContext http2SslContext(SSLContext context) {
     return new JdkSslContext(
         context,
         true,
@@ -155,12 +155,12 @@ public final class JetcdClientFactory implements ClientFactory {
     }
     return connect(address)
         .thenApply(connection ->
-            new Punctual(
+            new TimeLimitedClient(
                 new EtcdClient(
                     new JetcdTransport(
                         () -> connect(address),
                         connection,
-                        this::call,
+                        this::runOnEventLoop,
                         deadline,
                         scope != null,
                         watchChannels(address))),
@@ -195,14 +195,14 @@ public final class JetcdClientFactory implements ClientFactory {
    * Runs the task on the event loop. Rejects it after close, because a loop that is shutting down
    * may accept tasks and drop them.
    */
-  private void call(Runnable beginning) {
+  private void runOnEventLoop(Runnable task) {
     if (closed) {
       throw new RejectedExecutionException("the factory is closed");
     }
     if (loop.inEventLoop()) {
-      beginning.run();
+      task.run();
     } else {
-      loop.execute(beginning);
+      loop.execute(task);
     }
   }
 
@@ -213,13 +213,14 @@ public final class JetcdClientFactory implements ClientFactory {
   @Override
   public void close() {
     closed = true;
-    opener.shutdown();
+    openExecutor.shutdown();
     var unused = vertx.close();
-    timer.stop().forEach(call -> ((Overdue) call.task()).run(call));
+    timer.stop().forEach(call -> ((TimeoutTask) call.task()).run(call));
   }
 
   /** A client that times out its operations even if the underlying calls hang. */
-  private record Punctual(EtcdClient client, Timer timer, Duration patience) implements Client {
+  private record TimeLimitedClient(EtcdClient client, Timer timer, Duration timeout)
+      implements Client {
 
     @Override
     public CompletionStage<Outcome> invoke(Operation operation) {
@@ -227,10 +228,10 @@ public final class JetcdClientFactory implements ClientFactory {
       if (outcome.isDone()) {
         return outcome;
       }
-      Timeout end =
+      Timeout expiry =
           timer.newTimeout(
-              new Overdue(operation, outcome), patience.toNanos(), TimeUnit.NANOSECONDS);
-      return outcome.whenComplete((unused, unused2) -> end.cancel());
+              new TimeoutTask(operation, outcome), timeout.toNanos(), TimeUnit.NANOSECONDS);
+      return outcome.whenComplete((unused, unused2) -> expiry.cancel());
     }
 
     @Override
@@ -239,22 +240,22 @@ public final class JetcdClientFactory implements ClientFactory {
     }
   }
 
-  private record Overdue(Operation operation, CompletableFuture<Outcome> outcome)
+  private record TimeoutTask(Operation operation, CompletableFuture<Outcome> outcome)
       implements TimerTask {
 
     @Override
     public void run(Timeout unused) {
-      var notEnded =
+      var failure =
           new CallFailure(
               "DEADLINE_EXCEEDED", "the call did not complete before its deadline", true);
-      outcome.complete(ErrorTable.etcd().outcome(operation, notEnded));
+      outcome.complete(ErrorTable.etcd().outcome(operation, failure));
     }
   }
 
   /** Creates a jetcd client for the node at {@code address}. It connects on its first call. */
   private CompletableFuture<io.etcd.jetcd.Client> connect(InetSocketAddress address) {
     try {
-      return CompletableFuture.supplyAsync(() -> builder(address).build(), opener);
+      return CompletableFuture.supplyAsync(() -> builder(address).build(), openExecutor);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(new IllegalStateException("the factory is closed", e));
     }
@@ -302,7 +303,7 @@ public final class JetcdClientFactory implements ClientFactory {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
   }
 
-  private static VertxOptions small() {
+  private static VertxOptions minimalVertxOptions() {
     return new VertxOptions()
         .setEventLoopPoolSize(1)
         .setWorkerPoolSize(1)

@@ -23,12 +23,12 @@ import java.util.function.Supplier;
 final class JetcdTransport implements EtcdTransport {
 
   private final Supplier<CompletableFuture<Client>> connector;
-  private final Executor caller;
+  private final Executor callExecutor;
   private final Duration deadline;
   private final boolean shared;
   private final NettyWatchChannels watchChannels;
   private CompletableFuture<Client> connection;
-  private boolean inDoubt;
+  private boolean needsReconnect;
   private boolean closed;
 
   /**
@@ -36,22 +36,22 @@ final class JetcdTransport implements EtcdTransport {
    *
    * @param connector creates a jetcd client for the node, with {@link OneAttemptInterceptor}
    *     installed, without blocking
-   * @param caller the executor on which calls start, which can be slow if the connection is not yet
-   *     established
+   * @param callExecutor the executor on which calls start, which can be slow if the connection is
+   *     not yet established
    * @param deadline the timeout of each call, including the time to connect
    * @param shared whether other applications use the cluster too
    */
   JetcdTransport(
       Supplier<CompletableFuture<Client>> connector,
       Client connection,
-      Executor caller,
+      Executor callExecutor,
       Duration deadline,
       boolean shared,
       NettyWatchChannels watchChannels) {
     this.watchChannels = watchChannels;
     this.connector = connector;
     this.connection = CompletableFuture.completedFuture(connection);
-    this.caller = caller;
+    this.callExecutor = callExecutor;
     this.deadline = deadline;
     this.shared = shared;
   }
@@ -66,11 +66,11 @@ final class JetcdTransport implements EtcdTransport {
     Attempt attempt = new Attempt(Deadline.after(deadline.toNanos(), TimeUnit.NANOSECONDS));
     CompletableFuture<Client> current = connection();
     return current
-        .thenComposeAsync(client -> attempt.makeWith(() -> request.apply(client)), caller)
+        .thenComposeAsync(client -> attempt.run(() -> request.apply(client)), callExecutor)
         .exceptionally(error -> {
           CallFailure failure = failure(error, attempt);
           if (failure.requiresReconnect()) {
-            doubt(current);
+            markForReconnect(current);
           }
           throw failure;
         });
@@ -90,18 +90,18 @@ final class JetcdTransport implements EtcdTransport {
 
   /** Returns the connection for the next request; does not wait until it is up. */
   private synchronized CompletableFuture<Client> connection() {
-    if (!closed && (inDoubt || connection.isCompletedExceptionally())) {
+    if (!closed && (needsReconnect || connection.isCompletedExceptionally())) {
       var unused = connection.thenAccept(Client::close);
       connection = connector.get();
-      inDoubt = false;
+      needsReconnect = false;
     }
     return connection;
   }
 
   // Identity distinguishes the current connection from a replaced one.
   @SuppressWarnings("ReferenceEquality")
-  private synchronized void doubt(CompletableFuture<Client> used) {
-    inDoubt |= used == connection;
+  private synchronized void markForReconnect(CompletableFuture<Client> failedConnection) {
+    needsReconnect |= failedConnection == connection;
   }
 
   private static CallFailure failure(Throwable error, Attempt attempt) {
@@ -109,10 +109,10 @@ final class JetcdTransport implements EtcdTransport {
       // It failed before jetcd made the call, for example because the factory is closed.
       return new CallFailure(Status.Code.CANCELLED.name(), error.toString(), false);
     }
-    Status end = attempt.end();
-    return end == null || end.isOk()
+    Status finalStatus = attempt.finalStatus();
+    return finalStatus == null || finalStatus.isOk()
         ? CallFailure.of(error) // gRPC did not fail this call; jetcd rejected the response.
-        : new CallFailure(end.getCode().name(), describe(end), attempt.sent());
+        : new CallFailure(finalStatus.getCode().name(), describe(finalStatus), attempt.sent());
   }
 
   static String describe(Status status) {

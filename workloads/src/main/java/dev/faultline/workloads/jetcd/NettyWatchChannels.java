@@ -99,7 +99,7 @@ final class NettyWatchChannels {
   private final class Stream extends ClientCall.Listener<WatchResponse> implements WatchChannel {
 
     private final WatchChannel.Listener listener;
-    private @Nullable ManagedChannel used;
+    private @Nullable ManagedChannel streamConnection;
     private @Nullable ClientCall<WatchRequest, WatchResponse> call;
     private boolean isReading = true;
     private boolean isResponseRequested;
@@ -121,7 +121,7 @@ final class NettyWatchChannels {
                 .build();
         connection = channel;
       }
-      used = channel;
+      streamConnection = channel;
       call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
       call.start(this, new Metadata());
       requestResponse();
@@ -180,8 +180,8 @@ final class NettyWatchChannels {
           status.isOk()
               ? WatchChannel.closedByServer()
               : new CallFailure(status.getCode().name(), JetcdTransport.describe(status), true);
-      if (used != null && failure.requiresReconnect()) {
-        used.shutdownNow(); // gRPC would wait longer and longer before it reconnects.
+      if (streamConnection != null && failure.requiresReconnect()) {
+        streamConnection.shutdownNow(); // gRPC would wait longer and longer before it reconnects.
       }
       listener.ended(failure);
     }

@@ -39,26 +39,26 @@ final class OneAttemptInterceptor implements ClientInterceptor {
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-    return Attempt.take()
+    return Attempt.claim()
         .<ClientCall<Q, R>>map(
-            attempt -> new WatchedCall<>(next.newCall(method, attempt.options(options)), attempt))
+            attempt -> new AttemptCall<>(next.newCall(method, attempt.options(options)), attempt))
         .orElseGet(VetoedCall::new);
   }
 
   /** The attempt's one permitted call. It drops a message that repeats the previous one. */
-  private static final class WatchedCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
+  private static final class AttemptCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
 
     private final Attempt attempt;
     private @Nullable Q sentRequest;
 
-    WatchedCall(ClientCall<Q, R> call, Attempt attempt) {
+    AttemptCall(ClientCall<Q, R> call, Attempt attempt) {
       super(call);
       this.attempt = attempt;
     }
 
     @Override
     public void start(Listener<R> listener, Metadata headers) {
-      super.start(new WatchedListener<>(listener, attempt), headers);
+      super.start(new StatusRecordingListener<>(listener, attempt), headers);
     }
 
     /**
@@ -74,12 +74,13 @@ final class OneAttemptInterceptor implements ClientInterceptor {
   }
 
   /** Records the call's final status before jetcd is notified. */
-  private static final class WatchedListener<R> extends SimpleForwardingClientCallListener<R> {
+  private static final class StatusRecordingListener<R>
+      extends SimpleForwardingClientCallListener<R> {
 
     private final Attempt attempt;
     private boolean responded;
 
-    WatchedListener(ClientCall.Listener<R> listener, Attempt attempt) {
+    StatusRecordingListener(ClientCall.Listener<R> listener, Attempt attempt) {
       super(listener);
       this.attempt = attempt;
     }
@@ -93,9 +94,9 @@ final class OneAttemptInterceptor implements ClientInterceptor {
     @Override
     public void onClose(Status status, Metadata trailers) {
       // jetcd would wait forever if a call ended with OK but without a response.
-      Status end = status.isOk() && !responded ? NO_RESPONSE : status;
-      attempt.ended(end);
-      super.onClose(end.isOk() ? end : FAILED, trailers);
+      Status finalStatus = status.isOk() && !responded ? NO_RESPONSE : status;
+      attempt.recordStatus(finalStatus);
+      super.onClose(finalStatus.isOk() ? finalStatus : FAILED, trailers);
     }
   }
 
@@ -132,9 +133,9 @@ final class OneAttemptInterceptor implements ClientInterceptor {
     private static final ThreadLocal<@Nullable Attempt> CURRENT = new ThreadLocal<>();
 
     private final Deadline deadline;
-    private final AtomicBoolean taken = new AtomicBoolean();
+    private final AtomicBoolean claimed = new AtomicBoolean();
     private volatile boolean sent;
-    private volatile @Nullable Status end;
+    private volatile @Nullable Status finalStatus;
 
     /** Creates an attempt that expires at {@code deadline}, regardless of when it starts. */
     Attempt(Deadline deadline) {
@@ -142,7 +143,7 @@ final class OneAttemptInterceptor implements ClientInterceptor {
     }
 
     /** Runs {@code request}; the first call that it makes on this thread is this attempt. */
-    <T> T makeWith(Supplier<T> request) {
+    <T> T run(Supplier<T> request) {
       CURRENT.set(this);
       try {
         return request.get();
@@ -155,9 +156,9 @@ final class OneAttemptInterceptor implements ClientInterceptor {
      * Claims the current thread's attempt. Returns empty if there is none, or it has already been
      * claimed.
      */
-    static Optional<Attempt> take() {
+    static Optional<Attempt> claim() {
       Attempt current = CURRENT.get();
-      return current != null && current.taken.compareAndSet(false, true)
+      return current != null && current.claimed.compareAndSet(false, true)
           ? Optional.of(current)
           : Optional.empty();
     }
@@ -166,7 +167,7 @@ final class OneAttemptInterceptor implements ClientInterceptor {
      * Abandons the attempt. Returns true if no call had claimed it, in which case none ever will.
      */
     boolean abandon() {
-      return taken.compareAndSet(false, true);
+      return claimed.compareAndSet(false, true);
     }
 
     CallOptions options(CallOptions options) {
@@ -177,13 +178,13 @@ final class OneAttemptInterceptor implements ClientInterceptor {
           .withExecutor(MoreExecutors.directExecutor());
     }
 
-    void ended(Status status) {
-      end = status;
+    void recordStatus(Status status) {
+      finalStatus = status;
     }
 
     /** Returns the call's final status, or null if it has not ended or never started. */
-    @Nullable Status end() {
-      return end;
+    @Nullable Status finalStatus() {
+      return finalStatus;
     }
 
     /**

@@ -50,9 +50,9 @@ record ScopeInterceptor(EtcdScope scope) implements ClientInterceptor {
             public void onMessage(R response) {
               LeaseRevokeRequest revoked = revocation;
               if (response instanceof LeaseGrantResponse granted) {
-                scope.granted(granted.getID());
+                scope.recordGranted(granted.getID());
               } else if (revoked != null) {
-                scope.revoked(revoked.getID());
+                scope.recordRevoked(revoked.getID());
               }
               super.onMessage(response);
             }

@@ -19,17 +19,17 @@ import java.util.stream.Stream;
 public sealed interface LogOperation extends StoredOperation {
 
   /**
-   * A send or a poll, which may be part of a transaction. {@link #sent} and {@link #given} create
-   * the results.
+   * A send or a poll, which may be part of a transaction. {@link #sendResult} and {@link
+   * #pollResult} create the results.
    */
   sealed interface Step extends LogOperation {}
 
   /**
    * Assigns logs to the process's consumer, replacing the previous assignment.
    *
-   * @param from the starting offset, by log name
+   * @param offsets the starting offset, by log name
    */
-  record Assign(SortedMap<String, Long> from) implements LogOperation {}
+  record Assign(SortedMap<String, Long> offsets) implements LogOperation {}
 
   /** Appends a message. The result includes its offset. */
   record Send(String log, long message) implements Step {}
@@ -37,15 +37,15 @@ public sealed interface LogOperation extends StoredOperation {
   /**
    * Fetches the next messages, if any, from the logs assigned to the process.
    *
-   * @param from the consumer's offset in each log, for stores that do not track it
+   * @param offsets the consumer's offset in each log, for stores that do not track it
    */
-  record Poll(SortedMap<String, Long> from) implements Step {}
+  record Poll(SortedMap<String, Long> offsets) implements Step {}
 
   /** Performs all {@code steps} in order, atomically. At most one of them is a poll. */
   record Transaction(List<Step> steps) implements LogOperation {}
 
   /** Returns the result of a {@link Send} that was assigned {@code offset}. */
-  static Json sent(Send send, long offset) {
+  static Json sendResult(Send send, long offset) {
     Json message = Json.array(Json.of(offset), Json.of(send.message()));
     return Json.array(Json.of("send"), Json.of(send.log()), message);
   }
@@ -53,19 +53,19 @@ public sealed interface LogOperation extends StoredOperation {
   /**
    * Returns the result of a {@link Poll}, given the {@code [offset, message]} pairs of each log.
    */
-  static Json given(SortedMap<String, List<Json>> messages) {
+  static Json pollResult(SortedMap<String, List<Json>> messages) {
     Map<String, Json> logs = new LinkedHashMap<>();
-    messages.forEach((log, given) -> logs.put(log, new Json.Array(given)));
+    messages.forEach((log, polled) -> logs.put(log, new Json.Array(polled)));
     return Json.array(Json.of("poll"), new Json.Obj(logs));
   }
 
   /**
-   * Returns, for each log, the offset of the last message that the polls in {@code answer}
+   * Returns, for each log, the offset of the last message that the polls in {@code result}
    * returned.
    */
-  static SortedMap<String, Long> lastGiven(Json answer) {
+  static SortedMap<String, Long> lastPolledOffsets(Json result) {
     SortedMap<String, Long> last = new TreeMap<>();
-    if (answer instanceof Json.Array(List<Json> steps)) {
+    if (result instanceof Json.Array(List<Json> steps)) {
       for (Json step : steps) {
         if (step instanceof Json.Array(List<Json> parts)
             && parts.getLast() instanceof Json.Obj(Map<String, Json> logs)) {
@@ -86,7 +86,7 @@ public sealed interface LogOperation extends StoredOperation {
   default List<Step> parts() {
     return switch (this) {
       case Assign unused -> List.of();
-      case Step one -> List.of(one);
+      case Step step -> List.of(step);
       case Transaction(List<Step> steps) -> steps;
     };
   }
@@ -103,12 +103,12 @@ public sealed interface LogOperation extends StoredOperation {
 
   @Override
   default Json value() {
-    return this instanceof Assign(SortedMap<String, Long> from)
-        ? new Json.Array(from.keySet().stream().map(Json::of).toList())
-        : new Json.Array(parts().stream().map(LogOperation::asked).toList());
+    return this instanceof Assign(SortedMap<String, Long> offsets)
+        ? new Json.Array(offsets.keySet().stream().map(Json::of).toList())
+        : new Json.Array(parts().stream().map(LogOperation::invocationJson).toList());
   }
 
-  private static Json asked(Step step) {
+  private static Json invocationJson(Step step) {
     return step instanceof Send(String log, long message)
         ? Json.array(Json.of("send"), Json.of(log), Json.of(message))
         : Json.array(Json.of("poll"));
@@ -132,9 +132,9 @@ public sealed interface LogOperation extends StoredOperation {
   @Override
   default List<String> storedIn() {
     return switch (this) {
-      case Assign(SortedMap<String, Long> from) -> List.copyOf(from.keySet());
+      case Assign(SortedMap<String, Long> offsets) -> List.copyOf(offsets.keySet());
       case Send(String log, long unused) -> List.of(log);
-      case Poll(SortedMap<String, Long> from) -> List.copyOf(from.keySet());
+      case Poll(SortedMap<String, Long> offsets) -> List.copyOf(offsets.keySet());
       case Transaction(List<Step> steps) ->
           steps.stream().flatMap(step -> step.storedIn().stream()).distinct().toList();
     };
@@ -146,39 +146,39 @@ public sealed interface LogOperation extends StoredOperation {
       return new Effect.Seen(value());
     }
     Map<String, String> changed = new LinkedHashMap<>();
-    List<Json> answers = new ArrayList<>();
+    List<Json> results = new ArrayList<>();
     for (Step step : parts()) {
-      answers.add(
+      results.add(
           switch (step) {
             case Send send -> {
-              String held = changed.getOrDefault(send.log(), texts.getOrDefault(send.log(), ""));
-              String before = held.isEmpty() ? "" : held + ",";
-              changed.put(send.log(), before + send.message());
-              yield sent(send, messages(held).count());
+              String stored = changed.getOrDefault(send.log(), texts.getOrDefault(send.log(), ""));
+              String prefix = stored.isEmpty() ? "" : stored + ",";
+              changed.put(send.log(), prefix + send.message());
+              yield sendResult(send, messages(stored).count());
             }
-            case Poll(SortedMap<String, Long> from) -> {
-              SortedMap<String, List<Json>> given = new TreeMap<>();
-              from.forEach((log, first) -> {
+            case Poll(SortedMap<String, Long> offsets) -> {
+              SortedMap<String, List<Json>> polled = new TreeMap<>();
+              offsets.forEach((log, first) -> {
                 List<Json> next = new ArrayList<>();
                 messages(texts.getOrDefault(log, ""))
                     .skip(first)
-                    .limit(MAX_GIVEN)
+                    .limit(MAX_POLL_MESSAGES)
                     .forEach(message ->
                         next.add(Json.array(Json.of(first + next.size()), Json.of(message))));
                 if (!next.isEmpty()) {
-                  given.put(log, next);
+                  polled.put(log, next);
                 }
               });
-              yield given(given);
+              yield pollResult(polled);
             }
           });
     }
-    Json answer = new Json.Array(answers);
-    return changed.isEmpty() ? new Effect.Seen(answer) : new Effect.Changed(changed, answer);
+    Json result = new Json.Array(results);
+    return changed.isEmpty() ? new Effect.Seen(result) : new Effect.Changed(changed, result);
   }
 
   /** The maximum number of messages that a poll returns per log. */
-  int MAX_GIVEN = 100;
+  int MAX_POLL_MESSAGES = 100;
 
   private static Stream<Long> messages(String text) {
     return text.isEmpty() ? Stream.of() : Arrays.stream(text.split(",", -1)).map(Long::valueOf);

@@ -11,9 +11,9 @@ import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Generators;
+import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.generator.OperationEvent;
 import dev.faultline.workloads.generator.Step;
-import dev.faultline.workloads.generator.Supply;
 import dev.faultline.workloads.log.LogOperation.Assign;
 import dev.faultline.workloads.log.LogOperation.Poll;
 import dev.faultline.workloads.log.LogOperation.Send;
@@ -48,88 +48,88 @@ public final class LogWorkload {
               "Like log, in transactions. Checks that consumers see only whole, committed transactions.",
               true));
 
-  private static final Duration PAUSE = Duration.ofMillis(200);
-  private static final Duration LAST_SENDS = Duration.ofSeconds(15);
-  private static final Duration LAST_POLLS = Duration.ofSeconds(30);
-  private static final int TRIES = 20;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+  private static final Duration FINAL_SEND_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration FINAL_POLL_TIMEOUT = Duration.ofSeconds(30);
+  private static final int MAX_ATTEMPTS = 20;
 
   /** The last message of every log. The messages of the main phase start at 1. */
-  private static final long MARKER = 0;
+  private static final long END_MARKER = 0;
 
   private LogWorkload() {}
 
-  private static WorkloadFactory factory(String name, String description, boolean transactions) {
+  private static WorkloadFactory factory(String name, String description, boolean transactional) {
     return new WorkloadFactory(
         name,
         description,
         List.of(Option.KEYS, Option.DUPLICATES),
-        chosen -> of(name, transactions, chosen.of(Option.KEYS), chosen.of(Option.DUPLICATES)));
+        options -> of(name, transactional, options.of(Option.KEYS), options.of(Option.DUPLICATES)));
   }
 
-  private static Workload of(String name, boolean transactions, int logs, boolean duplicates) {
+  private static Workload of(String name, boolean transactional, int logs, boolean duplicates) {
     List<String> names = IntStream.range(0, logs).mapToObj(log -> "log" + log).toList();
     return new StandardWorkload(
         name,
         new LinkedHashSet<>(
-            transactions
+            transactional
                 ? List.of(Assign.class, Transaction.class)
                 : List.of(Assign.class, Send.class, Poll.class)),
-        transactions ? List.of("txn", "assign") : List.of("send", "poll", "assign"),
+        transactional ? List.of("txn", "assign") : List.of("send", "poll", "assign"),
         KafkaChecker.NAME + (duplicates ? "=earliest" : "=earliest,idempotent"),
         false,
-        (nodes, concurrency) -> new Clients(names, transactions, 1, new TreeMap<>()),
-        (nodes, keys) -> lastLook(nodes.size(), keys, transactions));
+        (nodes, concurrency) -> new MainPhase(names, transactional, 1, new TreeMap<>()),
+        (nodes, keys) -> finalPhase(nodes.size(), keys, transactional));
   }
 
   /**
    * Returns the final phase, which appends a marker to each log and then polls everything. A
    * message at a later offset is needed to prove that the last acknowledged ones are missing.
    */
-  private static Generator lastLook(int nodes, Collection<String> logs, boolean transactions) {
+  private static Generator finalPhase(int nodes, Collection<String> logs, boolean transactional) {
     List<LogOperation> sends = new ArrayList<>();
     for (String log : logs) {
-      Send last = new Send(log, MARKER);
-      sends.add(transactions ? new Transaction(List.of(last)) : last);
+      Send marker = new Send(log, END_MARKER);
+      sends.add(transactional ? new Transaction(List.of(marker)) : marker);
     }
     return Generators.phases(
-        Generators.of(sends).untilOk(TRIES, PAUSE).timeLimit(LAST_SENDS),
+        Generators.of(sends).untilOk(MAX_ATTEMPTS, RETRY_DELAY).timeLimit(FINAL_SEND_TIMEOUT),
         Generators.eachThread(
-                new LastPolls(Consumer.of(logs), transactions, new TreeSet<>(logs), 0))
+                new FinalPolls(Consumer.of(logs), transactional, new TreeSet<>(logs), 0))
             .onThreads(thread -> thread < nodes)
-            .timeLimit(LAST_POLLS));
+            .timeLimit(FINAL_POLL_TIMEOUT));
   }
 
   /**
    * The consumer state of one process.
    *
    * @param assigned whether its logs have been assigned, and no operation has failed since
-   * @param from its next offset in each log
-   * @param silent the number of consecutive polls that returned no messages
+   * @param offsets its next offset in each log
+   * @param emptyPolls the number of consecutive polls that returned no messages
    */
-  private record Consumer(boolean assigned, SortedMap<String, Long> from, int silent) {
+  private record Consumer(boolean assigned, SortedMap<String, Long> offsets, int emptyPolls) {
 
     static Consumer of(Collection<String> logs) {
-      SortedMap<String, Long> from = new TreeMap<>();
-      logs.forEach(log -> from.put(log, 0L));
-      return new Consumer(false, from, 0);
+      SortedMap<String, Long> offsets = new TreeMap<>();
+      logs.forEach(log -> offsets.put(log, 0L));
+      return new Consumer(false, offsets, 0);
     }
 
     Consumer asAssigned() {
-      return new Consumer(true, from, 0);
+      return new Consumer(true, offsets, 0);
     }
 
     /** Returns the state after one of the process's operations has completed. */
     Consumer after(OperationEvent.Completed completed) {
-      if (!(completed.outcome() instanceof Outcome.Ok(Json answer, var unused))) {
-        return new Consumer(false, from, 0);
+      if (!(completed.outcome() instanceof Outcome.Ok(Json result, var unused))) {
+        return new Consumer(false, offsets, 0);
       }
       if (((LogOperation) completed.operation())
           .parts().stream().noneMatch(Poll.class::isInstance)) {
         return this;
       }
-      SortedMap<String, Long> next = new TreeMap<>(from);
-      LogOperation.lastGiven(answer).forEach((log, offset) -> next.put(log, offset + 1));
-      return new Consumer(assigned, next, next.equals(from) ? silent + 1 : 0);
+      SortedMap<String, Long> next = new TreeMap<>(offsets);
+      LogOperation.lastPolledOffsets(result).forEach((log, offset) -> next.put(log, offset + 1));
+      return new Consumer(assigned, next, next.equals(offsets) ? emptyPolls + 1 : 0);
     }
   }
 
@@ -140,31 +140,32 @@ public final class LogWorkload {
    * @param unfinished the logs whose marker has not been polled
    * @param resumeNanos the end of the pause after a failure or a fruitless wait for a marker
    */
-  private record LastPolls(
-      Consumer consumer, boolean transactions, SortedSet<String> unfinished, long resumeNanos)
-      implements Supply {
+  private record FinalPolls(
+      Consumer consumer, boolean transactional, SortedSet<String> unfinished, long resumeNanos)
+      implements OnDemandGenerator {
 
     private static final int EMPTY_POLLS = 3;
     private static final int EMPTY_POLLS_WITHOUT_MARKER = 25;
 
     @Override
     public Step next(Context context) {
-      if (consumer.silent() >= (unfinished.isEmpty() ? EMPTY_POLLS : EMPTY_POLLS_WITHOUT_MARKER)) {
+      if (consumer.emptyPolls()
+          >= (unfinished.isEmpty() ? EMPTY_POLLS : EMPTY_POLLS_WITHOUT_MARKER)) {
         return Step.DONE;
       }
       return context.nowNanos() < resumeNanos
           ? new Step.Pending(this, resumeNanos)
-          : Supply.super.next(context);
+          : OnDemandGenerator.super.next(context);
     }
 
     @Override
-    public Draw draw(Context context, int thread) {
-      Poll poll = new Poll(consumer.from());
+    public NextOperation draw(Context context, int thread) {
+      Poll poll = new Poll(consumer.offsets());
       return !consumer.assigned()
-          ? new Draw(
-              new Assign(consumer.from()),
-              new LastPolls(consumer.asAssigned(), transactions, unfinished, resumeNanos))
-          : new Draw(transactions ? new Transaction(List.of(poll)) : poll, this);
+          ? new NextOperation(
+              new Assign(consumer.offsets()),
+              new FinalPolls(consumer.asAssigned(), transactional, unfinished, resumeNanos))
+          : new NextOperation(transactional ? new Transaction(List.of(poll)) : poll, this);
     }
 
     @Override
@@ -173,84 +174,92 @@ public final class LogWorkload {
         return this;
       }
       Consumer next = consumer.after(completed);
-      SortedSet<String> left = new TreeSet<>(unfinished);
-      if (completed.outcome() instanceof Outcome.Ok(Json answer, var unused)) {
-        left.removeIf(log -> hasMarker(answer, log));
+      SortedSet<String> remaining = new TreeSet<>(unfinished);
+      if (completed.outcome() instanceof Outcome.Ok(Json result, var unused)) {
+        remaining.removeIf(log -> hasMarker(result, log));
       }
-      boolean pauses = !next.assigned() || next.silent() >= EMPTY_POLLS;
-      return new LastPolls(
-          next, transactions, left, pauses ? context.nowNanos() + PAUSE.toNanos() : 0);
+      boolean pauses = !next.assigned() || next.emptyPolls() >= EMPTY_POLLS;
+      return new FinalPolls(
+          next, transactional, remaining, pauses ? context.nowNanos() + RETRY_DELAY.toNanos() : 0);
     }
 
-    private static boolean hasMarker(Json answer, String log) {
-      return Members.elements(answer).stream()
+    private static boolean hasMarker(Json result, String log) {
+      return Members.elements(result).stream()
           .flatMap(step -> Members.elements(step).stream())
           .flatMap(polled -> Members.elements(polled, log).stream())
-          .anyMatch(message -> Members.elements(message).getLast().equals(Json.of(MARKER)));
+          .anyMatch(message -> Members.elements(message).getLast().equals(Json.of(END_MARKER)));
     }
   }
 
   /**
    * The generator of the main phase, for all processes.
    *
-   * @param next the next message to send
+   * @param nextMessage the next message to send
    * @param consumers the consumer state, by thread
    */
-  private record Clients(
-      List<String> logs, boolean transactions, long next, SortedMap<Integer, Consumer> consumers)
-      implements Supply {
+  private record MainPhase(
+      List<String> logs,
+      boolean transactional,
+      long nextMessage,
+      SortedMap<Integer, Consumer> consumers)
+      implements OnDemandGenerator {
 
     private static final int MAX_STEPS = 4;
 
     /** One in this many reassignments starts from the beginning instead of resuming. */
-    private static final int ANEW = 4;
+    private static final int REWIND_ONE_IN = 4;
 
     @Override
-    public Draw draw(Context context, int thread) {
+    public NextOperation draw(Context context, int thread) {
       RandomGenerator random = context.random();
       Consumer consumer = consumers.get(thread);
       if (consumer == null || !consumer.assigned()) {
-        Consumer again =
-            consumer == null || random.nextInt(ANEW) == 0 ? Consumer.of(some(random)) : consumer;
-        return new Draw(new Assign(again.from()), with(thread, again.asAssigned(), next));
+        Consumer reassigned =
+            consumer == null || random.nextInt(REWIND_ONE_IN) == 0
+                ? Consumer.of(randomLogs(random))
+                : consumer;
+        return new NextOperation(
+            new Assign(reassigned.offsets()), with(thread, reassigned.asAssigned(), nextMessage));
       }
-      Poll poll = new Poll(consumer.from());
-      if (!transactions) {
+      Poll poll = new Poll(consumer.offsets());
+      if (!transactional) {
         return random.nextBoolean()
-            ? new Draw(poll, this)
-            : new Draw(send(random, next), with(thread, consumer, next + 1));
+            ? new NextOperation(poll, this)
+            : new NextOperation(send(random, nextMessage), with(thread, consumer, nextMessage + 1));
       }
       List<LogOperation.Step> steps = new ArrayList<>();
       int sends = random.nextInt(MAX_STEPS);
       for (int i = 0; i < sends; i++) {
-        steps.add(send(random, next + i));
+        steps.add(send(random, nextMessage + i));
       }
       if (sends == 0 || random.nextBoolean()) {
         steps.add(random.nextInt(steps.size() + 1), poll);
       }
-      return new Draw(new Transaction(steps), with(thread, consumer, next + sends));
+      return new NextOperation(new Transaction(steps), with(thread, consumer, nextMessage + sends));
     }
 
     private Send send(RandomGenerator random, long message) {
       return new Send(logs.get(random.nextInt(logs.size())), message);
     }
 
-    private List<String> some(RandomGenerator random) {
-      List<String> some = new ArrayList<>(List.of(logs.get(random.nextInt(logs.size()))));
-      logs.stream().filter(log -> random.nextBoolean()).forEach(some::add);
-      return some;
+    private List<String> randomLogs(RandomGenerator random) {
+      List<String> subset = new ArrayList<>(List.of(logs.get(random.nextInt(logs.size()))));
+      logs.stream().filter(log -> random.nextBoolean()).forEach(subset::add);
+      return subset;
     }
 
-    private Clients with(int thread, Consumer consumer, long following) {
+    private MainPhase with(int thread, Consumer consumer, long newNextMessage) {
       SortedMap<Integer, Consumer> all = new TreeMap<>(consumers);
       all.put(thread, consumer);
-      return new Clients(logs, transactions, following, all);
+      return new MainPhase(logs, transactional, newNextMessage, all);
     }
 
     @Override
-    public Generator after(OperationEvent.Completed completed) {
+    public Generator afterCompletion(OperationEvent.Completed completed) {
       Consumer consumer = consumers.get(completed.thread());
-      return consumer == null ? this : with(completed.thread(), consumer.after(completed), next);
+      return consumer == null
+          ? this
+          : with(completed.thread(), consumer.after(completed), nextMessage);
     }
   }
 }

@@ -24,14 +24,14 @@ public record ObjectOperation(
    * Returns a read of an object that is stored under the single key {@code key}. A missing key
    * reads as the empty string.
    */
-  static ObjectOperation read(String key, Function<String, Json> answer) {
+  static ObjectOperation read(String key, Function<String, Json> toResult) {
     return new ObjectOperation(
         "read",
         key,
         Json.NULL,
         true,
         List.of(key),
-        texts -> new Effect.Seen(answer.apply(texts.getOrDefault(key, ""))));
+        texts -> new Effect.Seen(toResult.apply(texts.getOrDefault(key, ""))));
   }
 
   /**

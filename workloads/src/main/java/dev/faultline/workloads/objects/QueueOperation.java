@@ -66,24 +66,24 @@ public sealed interface QueueOperation extends StoredOperation {
 
   @Override
   default Effect on(Map<String, String> texts) {
-    String held = texts.getOrDefault(key(), "");
+    String stored = texts.getOrDefault(key(), "");
     return switch (this) {
       case Enqueue(String key, long number) ->
           new Effect.Changed(
-              Map.of(key, held.isEmpty() ? "" + number : held + "," + number), value());
-      case Dequeue unused when held.isEmpty() -> new Effect.Seen(Json.NULL);
+              Map.of(key, stored.isEmpty() ? "" + number : stored + "," + number), value());
+      case Dequeue unused when stored.isEmpty() -> new Effect.Seen(Json.NULL);
       case Dequeue(String key) -> {
-        String[] firstAndRest = held.split(",", 2);
+        String[] firstAndRest = stored.split(",", 2);
         yield new Effect.Changed(
             Map.of(key, firstAndRest.length > 1 ? firstAndRest[1] : ""),
             Json.of(Long.parseLong(firstAndRest[0])));
       }
-      case Drain unused when held.isEmpty() -> new Effect.Seen(Json.array());
+      case Drain unused when stored.isEmpty() -> new Effect.Seen(Json.array());
       case Drain(String key) ->
           new Effect.Changed(
               Map.of(key, ""),
               new Json.Array(
-                  Arrays.stream(held.split(","))
+                  Arrays.stream(stored.split(","))
                       .map(number -> Json.of(Long.parseLong(number)))
                       .toList()));
     };

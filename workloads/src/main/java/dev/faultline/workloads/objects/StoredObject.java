@@ -7,8 +7,8 @@ import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generators;
+import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.generator.OperationLimit;
-import dev.faultline.workloads.generator.Supply;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -18,40 +18,40 @@ import java.util.random.RandomGenerator;
  * A type of stored object, such as a set or a queue, with the operations that clients perform on
  * it.
  *
- * @param word the workload's name, which is also the prefix of its numbered objects' names
- * @param promise a short description of what clients do and what is checked
+ * @param workloadName the workload's name, which is also the prefix of its numbered objects' names
+ * @param description a short description of what clients do and what is checked
  * @param functions the names of its operations in a history
- * @param lastLook returns the operations that read an object's final state at the end of a run
+ * @param finalReads returns the operations that read an object's final state at the end of a run
  */
 record StoredObject(
-    String word,
-    String promise,
+    String workloadName,
+    String description,
     String model,
     List<String> functions,
-    OperationDrawer operations,
-    Function<String, List<? extends StoredOperation>> lastLook) {
+    OperationFactory operations,
+    Function<String, List<? extends StoredOperation>> finalReads) {
 
   /** Generates random operations. */
-  interface OperationDrawer {
+  interface OperationFactory {
 
     /**
      * Returns the next operation on the object {@code name}.
      *
      * @param number the operation's unique sequence number on this object, from 1
      */
-    StoredOperation draw(String name, long number, RandomGenerator random);
+    StoredOperation create(String name, long number, RandomGenerator random);
   }
 
   /**
    * Returns the workload for this type of object. It requires clients that support operations of
-   * the class {@code needed}.
+   * the class {@code operationType}.
    */
-  Workload workload(Class<? extends StoredOperation> needed, Option.Values chosen) {
-    int objects = chosen.of(Option.KEYS);
-    int operationsPerObject = chosen.of(Option.OPERATIONS_PER_KEY);
+  Workload workload(Class<? extends StoredOperation> operationType, Option.Values options) {
+    int objects = options.of(Option.KEYS);
+    int operationsPerObject = options.of(Option.OPERATIONS_PER_KEY);
     return new StandardWorkload(
-        word,
-        Set.of(needed),
+        workloadName,
+        Set.of(operationType),
         functions,
         model,
         false,
@@ -60,25 +60,27 @@ record StoredObject(
           return Generators.perKey(
               objects,
               (number, random) -> {
-                Operations operations = new Operations(this, word + number, 1);
+                Operations operations = new Operations(this, workloadName + number, 1);
                 return OperationLimit.jittered(
                     operations.name, operations, operationsPerObject, random);
               });
         },
         (nodes, keys) ->
-            FinalReads.throughEach(
-                nodes.size(), keys.stream().flatMap(key -> lastLook.apply(key).stream()).toList()));
+            FinalReads.onEachNode(
+                nodes.size(),
+                keys.stream().flatMap(key -> finalReads.apply(key).stream()).toList()));
   }
 
   /**
    * Generates the operations on one object. {@code number} is the sequence number of the next one.
    */
-  private record Operations(StoredObject object, String name, long number) implements Supply {
+  private record Operations(StoredObject object, String name, long number)
+      implements OnDemandGenerator {
 
     @Override
-    public Draw draw(Context context, int thread) {
-      return new Draw(
-          object.operations.draw(name, number, context.random()),
+    public NextOperation draw(Context context, int thread) {
+      return new NextOperation(
+          object.operations.create(name, number, context.random()),
           new Operations(object, name, number + 1));
     }
   }

@@ -21,10 +21,10 @@ public final class StoredObjects {
 
   private static final String COMMA = ",";
   private static final Pattern COMMAS = Pattern.compile(COMMA);
-  private static final int MAX_ADDED = 5;
+  private static final int MAX_INCREMENT = 5;
   private static final int ACCOUNTS = 5;
-  private static final long BALANCE_AT_FIRST = 20;
-  private static final int MAX_TRANSFERRED = 10;
+  private static final long INITIAL_BALANCE = 20;
+  private static final int MAX_TRANSFER = 10;
 
   static final StoredObject QUEUE = queue("queue", List.of("enqueue", "dequeue"), Dequeue::new);
 
@@ -32,7 +32,7 @@ public final class StoredObjects {
    * An at-least-once queue. Messages may be redelivered or late, so only draining the queue proves
    * that one is lost.
    */
-  static final StoredObject DRAINED_QUEUE =
+  static final StoredObject AT_LEAST_ONCE_QUEUE =
       queue("at-least-once-queue", List.of("enqueue", "dequeue", "drain"), Drain::new);
 
   static final List<StoredObject> ALL =
@@ -43,31 +43,33 @@ public final class StoredObjects {
               "set",
               List.of("add", "read"),
               (name, number, random) ->
-                  random.nextBoolean() ? elements(name) : append("add", name, number),
-              name -> List.of(elements(name))),
+                  random.nextBoolean() ? readSet(name) : append("add", name, number),
+              name -> List.of(readSet(name))),
           new StoredObject(
               "counter",
               "Increment and read counters. Checks that each read is the sum of the preceding increments.",
               "counter",
               List.of("add", "read"),
               (name, number, random) ->
-                  random.nextBoolean() ? sum(name) : add(name, 1L + random.nextInt(MAX_ADDED)),
-              name -> List.of(sum(name))),
+                  random.nextBoolean()
+                      ? readCounter(name)
+                      : add(name, 1L + random.nextInt(MAX_INCREMENT)),
+              name -> List.of(readCounter(name))),
           QUEUE,
           new StoredObject(
               "bank",
               "Transfer money between accounts and read all balances. Checks that the total never changes.",
-              "bank=" + ACCOUNTS * BALANCE_AT_FIRST,
+              "bank=" + ACCOUNTS * INITIAL_BALANCE,
               List.of("transfer", "read"),
               (name, number, random) -> {
                 if (random.nextBoolean()) {
-                  return balances(name);
+                  return readBalances(name);
                 }
                 int from = random.nextInt(ACCOUNTS);
                 int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
-                return transfer(name, from, to, 1L + random.nextInt(MAX_TRANSFERRED));
+                return transfer(name, from, to, 1L + random.nextInt(MAX_TRANSFER));
               },
-              name -> List.of(balances(name))),
+              name -> List.of(readBalances(name))),
           new StoredObject(
               "unique-ids",
               "Generate IDs. Checks that none is issued twice.",
@@ -85,21 +87,21 @@ public final class StoredObjects {
   private static WorkloadFactory factory(StoredObject object) {
     return object.equals(QUEUE)
         ? new WorkloadFactory(
-            object.word(),
-            object.promise(),
+            object.workloadName(),
+            object.description(),
             List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, Option.DUPLICATES),
-            chosen ->
-                (chosen.of(Option.DUPLICATES) ? DRAINED_QUEUE : QUEUE)
-                    .workload(QueueOperation.class, chosen))
+            options ->
+                (options.of(Option.DUPLICATES) ? AT_LEAST_ONCE_QUEUE : QUEUE)
+                    .workload(QueueOperation.class, options))
         : new WorkloadFactory(
-            object.word(),
-            object.promise(),
+            object.workloadName(),
+            object.description(),
             List.of(Option.KEYS, Option.OPERATIONS_PER_KEY),
-            chosen -> object.workload(StoredOperation.class, chosen));
+            options -> object.workload(StoredOperation.class, options));
   }
 
   private static StoredObject queue(
-      String model, List<String> functions, Function<String, QueueOperation> last) {
+      String model, List<String> functions, Function<String, QueueOperation> finalOperation) {
     return new StoredObject(
         "queue",
         "Enqueue and dequeue. Checks FIFO order, and that no element is lost or duplicated.",
@@ -107,7 +109,7 @@ public final class StoredObjects {
         functions,
         (name, number, random) ->
             random.nextBoolean() ? new Dequeue(name) : new Enqueue(name, number),
-        name -> List.of(last.apply(name), last.apply(name)));
+        name -> List.of(finalOperation.apply(name), finalOperation.apply(name)));
   }
 
   private static long number(String text) {
@@ -118,7 +120,7 @@ public final class StoredObjects {
    * Parses {@code text} as a number, or returns it as a string so that a checker sees the corrupt
    * value.
    */
-  private static Json seen(String text) {
+  private static Json parseValue(String text) {
     try {
       return Json.of(number(text));
     } catch (NumberFormatException unused) {
@@ -126,19 +128,19 @@ public final class StoredObjects {
     }
   }
 
-  private static Effect changed(String name, String text, Json answer) {
-    return new Effect.Changed(Map.of(name, text), answer);
+  private static Effect changed(String name, String text, Json result) {
+    return new Effect.Changed(Map.of(name, text), result);
   }
 
-  private static ObjectOperation elements(String name) {
+  private static ObjectOperation readSet(String name) {
     return ObjectOperation.read(
         name,
-        held ->
+        stored ->
             new Json.Array(
                 COMMAS
-                    .splitAsStream(held)
+                    .splitAsStream(stored)
                     .filter(element -> !element.isEmpty())
-                    .map(StoredObjects::seen)
+                    .map(StoredObjects::parseValue)
                     .toList()));
   }
 
@@ -148,17 +150,17 @@ public final class StoredObjects {
         f,
         name,
         value,
-        held -> changed(name, (held.isEmpty() ? "" : held + COMMA) + number, value));
+        stored -> changed(name, (stored.isEmpty() ? "" : stored + COMMA) + number, value));
   }
 
-  private static ObjectOperation sum(String name) {
-    return ObjectOperation.read(name, StoredObjects::seen);
+  private static ObjectOperation readCounter(String name) {
+    return ObjectOperation.read(name, StoredObjects::parseValue);
   }
 
-  private static ObjectOperation add(String name, long more) {
-    Json value = Json.of(more);
+  private static ObjectOperation add(String name, long delta) {
+    Json value = Json.of(delta);
     return ObjectOperation.change(
-        "add", name, value, held -> changed(name, "" + (number(held) + more), value));
+        "add", name, value, stored -> changed(name, "" + (number(stored) + delta), value));
   }
 
   /** Returns an operation that issues the next ID. The object stores the last ID issued. */
@@ -167,7 +169,7 @@ public final class StoredObjects {
         "generate",
         name,
         Json.NULL,
-        held -> changed(name, "" + (number(held) + 1), Json.of(number(held) + 1)));
+        stored -> changed(name, "" + (number(stored) + 1), Json.of(number(stored) + 1)));
   }
 
   private static String account(String bank, int number) {
@@ -175,10 +177,10 @@ public final class StoredObjects {
   }
 
   private static long balance(Map<String, String> texts, String account) {
-    return texts.containsKey(account) ? number(texts.get(account)) : BALANCE_AT_FIRST;
+    return texts.containsKey(account) ? number(texts.get(account)) : INITIAL_BALANCE;
   }
 
-  private static ObjectOperation balances(String bank) {
+  private static ObjectOperation readBalances(String bank) {
     return new ObjectOperation(
         "read",
         bank,
@@ -212,14 +214,15 @@ public final class StoredObjects {
         false,
         List.of(payer, payee),
         texts -> {
-          long held = balance(texts, payer);
-          Map<String, String> after = new LinkedHashMap<>();
-          after.put(payer, Long.toString(held - amount));
-          after.put(payee, Long.toString(balance(texts, payee) + amount));
-          return held < amount
+          long payerBalance = balance(texts, payer);
+          Map<String, String> newBalances = new LinkedHashMap<>();
+          newBalances.put(payer, Long.toString(payerBalance - amount));
+          newBalances.put(payee, Long.toString(balance(texts, payee) + amount));
+          return payerBalance < amount
               ? new Effect.Refused(
-                  new OperationError("insufficient-funds", payer + " had " + held + " only", true))
-              : new Effect.Changed(after, value);
+                  new OperationError(
+                      "insufficient-funds", payer + " had " + payerBalance + " only", true))
+              : new Effect.Changed(newBalances, value);
         });
   }
 }

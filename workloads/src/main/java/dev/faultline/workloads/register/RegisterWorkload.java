@@ -7,11 +7,11 @@ import dev.faultline.workloads.WorkloadFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.GeneratorDecorator;
 import dev.faultline.workloads.generator.Generators;
 import dev.faultline.workloads.generator.Invocation;
 import dev.faultline.workloads.generator.OperationLimit;
 import dev.faultline.workloads.generator.Step;
-import dev.faultline.workloads.generator.Wrapper;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,13 +27,13 @@ import java.util.random.RandomGenerator;
  * @param operationsPerKey the maximum number of operations on a key before its threads move to a
  *     new one; each key gets between 90% and 100% of it. Failures that do not observe the key do
  *     not count. With several keys and unique values, some keys stay in use for the whole run
- * @param readerShare the fraction of each key's threads that only read, from 0 to 1; the number is
- *     rounded down, and at least one thread writes
- * @param compareAndSets the number of compare-and-sets that the other threads make per two writes
- *     and one read
+ * @param readerFraction the fraction of each key's threads that only read, from 0 to 1; the number
+ *     is rounded down, and at least one thread writes
+ * @param casWeight the number of compare-and-sets that the other threads make per two writes and
+ *     one read
  */
 public record RegisterWorkload(
-    int keys, int operationsPerKey, Values values, double readerShare, int compareAndSets)
+    int keys, int operationsPerKey, Values values, double readerFraction, int casWeight)
     implements Workload {
 
   /** Which values are written. */
@@ -46,16 +46,16 @@ public record RegisterWorkload(
     /** Values from 0 to 4, so that a compare-and-set often matches. */
     SMALL;
 
-    private static Values named(String word) {
-      return switch (word) {
+    private static Values fromLabel(String label) {
+      return switch (label) {
         case "unique" -> UNIQUE;
         case "small" -> SMALL;
         default ->
-            throw new IllegalArgumentException("'" + word + "' is not valid; use unique or small");
+            throw new IllegalArgumentException("'" + label + "' is not valid; use unique or small");
       };
     }
 
-    private String word() {
+    private String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -67,8 +67,8 @@ public record RegisterWorkload(
           "unique",
           "Values to write: unique (each written once) or small (0 to 4, reused).",
           "only the register workload has a choice of values; others write unique values",
-          Values::named,
-          Values::word);
+          Values::fromLabel,
+          Values::label);
 
   private static final Option<Integer> READERS =
       Option.number(
@@ -94,23 +94,23 @@ public record RegisterWorkload(
           "register",
           "Read, write and compare-and-set single keys. Checks linearizability.",
           List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, VALUES, READERS, COMPARE_AND_SETS),
-          chosen ->
+          options ->
               new RegisterWorkload(
-                  chosen.of(Option.KEYS),
-                  chosen.of(Option.OPERATIONS_PER_KEY),
-                  chosen.of(VALUES),
-                  chosen.of(READERS) / 100.0,
-                  chosen.of(COMPARE_AND_SETS)));
+                  options.of(Option.KEYS),
+                  options.of(Option.OPERATIONS_PER_KEY),
+                  options.of(VALUES),
+                  options.of(READERS) / 100.0,
+                  options.of(COMPARE_AND_SETS)));
 
   private static final int READ_WEIGHT = 1;
   private static final int WRITE_WEIGHT = 2;
   private static final int SMALL_VALUES = 5;
 
   /** One in this many keys stays in use for the whole run. */
-  private static final int LASTING_SHARE = 4;
+  private static final int LONG_LIVED_KEY_ONE_IN = 4;
 
   /** One in this many reads by read-only threads revisits an earlier key. */
-  private static final int LOOK_BACK_SHARE = 10;
+  private static final int OLD_KEY_READ_ONE_IN = 10;
 
   @Override
   public String name() {
@@ -120,7 +120,7 @@ public record RegisterWorkload(
   @Override
   public Set<Class<? extends Operation>> needs() {
     return new LinkedHashSet<>(
-        compareAndSets == 0
+        casWeight == 0
             ? List.of(Operation.Read.class, Operation.Write.class)
             : List.of(Operation.Read.class, Operation.Write.class, Operation.CompareAndSet.class));
   }
@@ -135,9 +135,10 @@ public record RegisterWorkload(
     Option.requireThreads(keys, concurrency);
     // Groups differ by one thread at most; the smaller size decides, so that every group writes.
     int threadsPerKey = concurrency / keys;
-    int readers = Math.min((int) (threadsPerKey * readerShare), threadsPerKey - 1);
+    int readers = Math.min((int) (threadsPerKey * readerFraction), threadsPerKey - 1);
     Generator perKey =
-        Generators.perKey(keys, (number, random) -> key(number, threadsPerKey, readers, random));
+        Generators.perKey(
+            keys, (number, random) -> keyGenerator(number, threadsPerKey, readers, random));
     return values == Values.UNIQUE ? new UniqueValues(perKey, 1) : perKey;
   }
 
@@ -146,29 +147,30 @@ public record RegisterWorkload(
   }
 
   /** Returns the generator for one key and its group of threads. */
-  private Generator key(long number, int threads, int readers, RandomGenerator random) {
+  private Generator keyGenerator(long number, int threads, int readers, RandomGenerator random) {
     String key = name(number);
     Generator reads = Generators.draw(unused -> new Operation.Read(key));
-    Generator looks =
-        Generators.draw(context -> new Operation.Read(lookedAt(number, context.random())));
+    Generator readerReads =
+        Generators.draw(context -> new Operation.Read(keyToRead(number, context.random())));
     Generator writes =
         Generators.draw(context -> new Operation.Write(key, smallValue(context.random())));
-    // KnownKey fills in the expected value.
-    Generator sets =
+    // AdaptiveKeyGenerator fills in the expected value.
+    Generator casOperations =
         Generators.draw(
             context -> new Operation.CompareAndSet(key, 0, smallValue(context.random())));
-    int[] weights = {READ_WEIGHT, WRITE_WEIGHT, compareAndSets};
+    int[] weights = {READ_WEIGHT, WRITE_WEIGHT, casWeight};
     // Rotate the readers with each key, or some nodes would never receive writes.
     IntPredicate isReader = thread -> (thread + number) % threads < readers;
     // Odd keys keep writing during an outage, to show what happens to delayed writes.
     Generator group =
-        new KnownKey(
+        new AdaptiveKeyGenerator(
             key,
             number % 2 == 0,
             Generators.any(
-                looks.onThreads(isReader),
-                Generators.mix(weights, reads, writes, sets).onThreads(isReader.negate())));
-    return isLasting(number)
+                readerReads.onThreads(isReader),
+                Generators.mix(weights, reads, writes, casOperations)
+                    .onThreads(isReader.negate())));
+    return isLongLived(number)
         ? group
         : OperationLimit.jittered(key, group, operationsPerKey, random);
   }
@@ -177,12 +179,14 @@ public record RegisterWorkload(
    * Reports whether the key stays in use for the whole run. This needs unique values, because a
    * long history of small values is too ambiguous to check.
    */
-  private boolean isLasting(long number) {
-    return values == Values.UNIQUE && keys > 1 && number < Math.max(1, keys / LASTING_SHARE);
+  private boolean isLongLived(long number) {
+    return values == Values.UNIQUE
+        && keys > 1
+        && number < Math.max(1, keys / LONG_LIVED_KEY_ONE_IN);
   }
 
-  private static String lookedAt(long number, RandomGenerator random) {
-    return number > 0 && random.nextInt(LOOK_BACK_SHARE) == 0
+  private static String keyToRead(long number, RandomGenerator random) {
+    return number > 0 && random.nextInt(OLD_KEY_READ_ONE_IN) == 0
         ? name(random.nextLong(number))
         : name(number);
   }
@@ -192,15 +196,15 @@ public record RegisterWorkload(
   }
 
   @Override
-  public Generator finalPhase(List<String> nodes, Collection<String> used) {
-    return FinalReads.throughEach(nodes.size(), used.stream().map(Operation.Read::new).toList());
+  public Generator finalPhase(List<String> nodes, Collection<String> usedKeys) {
+    return FinalReads.onEachNode(nodes.size(), usedKeys.stream().map(Operation.Read::new).toList());
   }
 
   /** Replaces each written value with a unique number, from one counter for all keys. */
-  record UniqueValues(Generator inner, long nextValue) implements Wrapper {
+  record UniqueValues(Generator inner, long nextValue) implements GeneratorDecorator {
 
     @Override
-    public Generator around(Generator next) {
+    public Generator withInner(Generator next) {
       return new UniqueValues(next, nextValue);
     }
 
@@ -208,16 +212,17 @@ public record RegisterWorkload(
     public Step emit(Context context, Invocation invocation, Generator rest) {
       return switch (invocation.operation()) {
         case Operation.Write(String key, long unused) ->
-            numbered(new Operation.Write(key, nextValue), invocation, rest);
+            emitAndAdvance(new Operation.Write(key, nextValue), invocation, rest);
         case Operation.CompareAndSet(String key, long expected, long unused) ->
-            numbered(new Operation.CompareAndSet(key, expected, nextValue), invocation, rest);
-        case Operation unused -> Wrapper.super.emit(context, invocation, rest);
+            emitAndAdvance(new Operation.CompareAndSet(key, expected, nextValue), invocation, rest);
+        case Operation unused -> GeneratorDecorator.super.emit(context, invocation, rest);
       };
     }
 
-    private Step numbered(Operation operation, Invocation invocation, Generator rest) {
+    private Step emitAndAdvance(Operation operation, Invocation invocation, Generator rest) {
       return new Step.Emit(
-          Wrapper.of(operation, invocation), new UniqueValues(rest, nextValue + 1));
+          GeneratorDecorator.withOperation(operation, invocation),
+          new UniqueValues(rest, nextValue + 1));
     }
   }
 }

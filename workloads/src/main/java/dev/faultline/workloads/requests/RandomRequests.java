@@ -4,9 +4,9 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.generator.OperationEvent;
 import dev.faultline.workloads.generator.Step;
-import dev.faultline.workloads.generator.Supply;
 import dev.faultline.workloads.requests.StoreRequest.Condition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,95 +21,108 @@ import java.util.random.RandomGenerator;
  *
  * @param excluded the types of request that are never made
  * @param leases the IDs of the leases that the group's clients hold
- * @param mortal the ID of the short lease, until its key is put; otherwise 0
+ * @param shortLease the ID of the short lease, until its key is put; otherwise 0
  * @param revisions recent revisions that the store has reported, newest last
- * @param left the number of requests still to be made
- * @param lost the number of indeterminate requests, each of which may have taken effect at any time
- *     since
+ * @param remaining the number of requests still to be made
+ * @param indeterminate the number of indeterminate requests, each of which may have taken effect at
+ *     any time since
  */
 record RandomRequests(
     String group,
     Set<RequestType> excluded,
     List<Long> leases,
-    long mortal,
+    long shortLease,
     List<Long> revisions,
-    int left,
-    int lost)
-    implements Supply {
+    int remaining,
+    int indeterminate)
+    implements OnDemandGenerator {
 
-  private static final int REQUESTS = 60;
-  private static final int MAX_LOST = 1;
+  private static final int REQUESTS_PER_GROUP = 60;
+  private static final int MAX_INDETERMINATE = 1;
 
   /**
    * The number of remaining requests at which a group gets its only short lease. Clients are not
    * notified when it expires, and its key is put only once.
    */
-  private static final int SHORT_LEASE_AT = REQUESTS - 5;
+  private static final int SHORT_LEASE_AT = REQUESTS_PER_GROUP - 5;
 
-  private static final long SHORT_SECONDS = 2;
-  private static final int REVISIONS = 4;
+  private static final long SHORT_TTL_SECONDS = 2;
+  private static final int MAX_RECENT_REVISIONS = 4;
 
   private static final List<String> KEYS = List.of("a", "b", "c", "d");
-  private static final List<String> ENDS = List.of("a", "b", "c", "d", StoreRequest.END);
-  private static final List<String> ORDERS =
+  private static final List<String> RANGE_ENDS =
+      List.of("a", "b", "c", "d", StoreRequest.RANGE_END);
+  private static final List<String> SORT_TARGETS =
       List.of("key", "value", "version", "created", "modified");
-  private static final List<String> COMPARED = List.of("value", "version", "created", "modified");
-  private static final List<String> SIGNS = List.of("=", "=", "!", "<", ">");
+  private static final List<String> COMPARE_TARGETS =
+      List.of("value", "version", "created", "modified");
+  private static final List<String> OPERATORS = List.of("=", "=", "!", "<", ">");
 
   static RandomRequests of(String group, Set<RequestType> excluded) {
-    return new RandomRequests(group, excluded, List.of(), 0, List.of(), REQUESTS, 0);
+    return new RandomRequests(group, excluded, List.of(), 0, List.of(), REQUESTS_PER_GROUP, 0);
   }
 
   @Override
   public Step next(Context context) {
-    return left == 0 || lost > MAX_LOST ? Step.DONE : Supply.super.next(context);
+    return remaining == 0 || indeterminate > MAX_INDETERMINATE
+        ? Step.DONE
+        : OnDemandGenerator.super.next(context);
   }
 
   @Override
-  public Draw draw(Context context, int thread) {
-    return new Draw(
+  public NextOperation draw(Context context, int thread) {
+    return new NextOperation(
         new RequestOperation(
             group,
-            left == SHORT_LEASE_AT && !excluded.contains(RequestType.LEASE)
-                ? grant(SHORT_SECONDS)
-                : mortal != 0 ? putMortal() : allowedRequest(context.random())),
-        new RandomRequests(group, excluded, leases, 0, revisions, left - 1, lost));
+            remaining == SHORT_LEASE_AT && !excluded.contains(RequestType.LEASE)
+                ? grant(SHORT_TTL_SECONDS)
+                : shortLease != 0 ? putShortLeaseKey() : allowedRequest(context.random())),
+        new RandomRequests(group, excluded, leases, 0, revisions, remaining - 1, indeterminate));
   }
 
   @Override
-  public Generator after(OperationEvent.Completed completed) {
-    if (!(completed.operation() instanceof RequestOperation(String of, StoreRequest request))
-        || !of.equals(group)) {
+  public Generator afterCompletion(OperationEvent.Completed completed) {
+    if (!(completed.operation()
+            instanceof RequestOperation(String requestGroup, StoreRequest request))
+        || !requestGroup.equals(group)) {
       return this;
     }
-    if (!(completed.outcome() instanceof Outcome.Ok(Json.Obj answer, var unused))) {
-      boolean mayHappen = completed.outcome() instanceof Outcome.Info && !request.has("get");
+    if (!(completed.outcome() instanceof Outcome.Ok(Json.Obj response, var unused))) {
+      boolean mayTakeEffect = completed.outcome() instanceof Outcome.Info && !request.has("get");
       return new RandomRequests(
-          group, excluded, leases, mortal, revisions, left, lost + (mayHappen ? 1 : 0));
+          group,
+          excluded,
+          leases,
+          shortLease,
+          revisions,
+          remaining,
+          indeterminate + (mayTakeEffect ? 1 : 0));
     }
-    List<Long> last = new ArrayList<>(leases);
-    List<Long> known = new ArrayList<>(revisions);
-    long ending = mortal;
-    if (answer.members().get("lease") instanceof Json.Int(long lease)) {
-      if (request.number(StoreRequest.GRANT) == SHORT_SECONDS) {
-        ending = lease;
+    List<Long> newLeases = new ArrayList<>(leases);
+    List<Long> newRevisions = new ArrayList<>(revisions);
+    long newShortLease = shortLease;
+    if (response.members().get("lease") instanceof Json.Int(long lease)) {
+      if (request.number(StoreRequest.GRANT) == SHORT_TTL_SECONDS) {
+        newShortLease = lease;
       } else {
-        last.add(lease);
+        newLeases.add(lease);
       }
     }
-    last.remove(request.number(StoreRequest.REVOKE));
-    if (answer.members().get(StoreModel.REVISION) instanceof Json.Int(long revision)) {
-      known.remove(revision);
-      known.add(revision);
+    newLeases.remove(request.number(StoreRequest.REVOKE));
+    if (response.members().get(StoreModel.REVISION) instanceof Json.Int(long revision)) {
+      newRevisions.remove(revision);
+      newRevisions.add(revision);
     }
     return new RandomRequests(
         group,
         excluded,
-        List.copyOf(last),
-        ending,
-        List.copyOf(known.subList(Math.max(0, known.size() - REVISIONS), known.size())),
-        left,
-        lost);
+        List.copyOf(newLeases),
+        newShortLease,
+        List.copyOf(
+            newRevisions.subList(
+                Math.max(0, newRevisions.size() - MAX_RECENT_REVISIONS), newRevisions.size())),
+        remaining,
+        indeterminate);
   }
 
   /** Draws requests until one is allowed. That ends soon, because puts cannot be excluded. */
@@ -131,24 +144,24 @@ record RandomRequests(
       case 14 ->
           revisions.isEmpty() || random.nextInt(4) > 0
               ? get(random)
-              : request(StoreRequest.COMPACT, Json.of(one(revisions, random)), Map.of());
+              : request(StoreRequest.COMPACT, Json.of(pick(revisions, random)), Map.of());
       default -> transaction(random, 0);
     };
   }
 
-  private static StoreRequest request(String word, Json value, Map<String, Json> more) {
+  private static StoreRequest request(String typeName, Json value, Map<String, Json> options) {
     Map<String, Json> members = new LinkedHashMap<>();
-    members.put(word, value);
-    members.putAll(more);
+    members.put(typeName, value);
+    members.putAll(options);
     return new StoreRequest(new Json.Obj(members));
   }
 
-  private static <T> T one(List<T> of, RandomGenerator random) {
-    return of.get(random.nextInt(of.size()));
+  private static <T> T pick(List<T> candidates, RandomGenerator random) {
+    return candidates.get(random.nextInt(candidates.size()));
   }
 
   private static Json key(RandomGenerator random) {
-    return Json.of(one(KEYS, random));
+    return Json.of(pick(KEYS, random));
   }
 
   private static Json value(RandomGenerator random) {
@@ -156,50 +169,51 @@ record RandomRequests(
   }
 
   private StoreRequest put(RandomGenerator random) {
-    Map<String, Json> more = new LinkedHashMap<>();
-    more.put("value", value(random));
+    Map<String, Json> options = new LinkedHashMap<>();
+    options.put("value", value(random));
     if (!leases.isEmpty() && random.nextInt(3) == 0) {
-      more.put("lease", Json.of(one(leases, random)));
+      options.put("lease", Json.of(pick(leases, random)));
     }
-    flag("previous", 3, more, random);
-    return request(StoreRequest.PUT, key(random), more);
+    maybeAddFlag("previous", 3, options, random);
+    return request(StoreRequest.PUT, key(random), options);
   }
 
-  private static void flag(String name, int oneIn, Map<String, Json> more, RandomGenerator random) {
+  private static void maybeAddFlag(
+      String name, int oneIn, Map<String, Json> options, RandomGenerator random) {
     if (random.nextInt(oneIn) == 0) {
-      more.put(name, Json.of(true));
+      options.put(name, Json.of(true));
     }
   }
 
   /** Returns a random read, usually of a range, with random options. */
   private StoreRequest get(RandomGenerator random) {
-    Map<String, Json> more = new LinkedHashMap<>();
+    Map<String, Json> options = new LinkedHashMap<>();
     if (random.nextInt(4) > 0) {
-      more.put("to", Json.of(one(ENDS, random)));
+      options.put("to", Json.of(pick(RANGE_ENDS, random)));
       if (random.nextInt(2) == 0) {
-        more.put("limit", Json.of(1 + random.nextInt(3)));
+        options.put("limit", Json.of(1 + random.nextInt(3)));
       }
       if (random.nextInt(2) == 0) {
-        more.put("by", Json.of(one(ORDERS, random)));
-        flag("descend", 2, more, random);
+        options.put("by", Json.of(pick(SORT_TARGETS, random)));
+        maybeAddFlag("descend", 2, options, random);
       }
-      flag("keys-only", 6, more, random);
-      flag("count-only", 8, more, random);
+      maybeAddFlag("keys-only", 6, options, random);
+      maybeAddFlag("count-only", 8, options, random);
     }
     if (!revisions.isEmpty() && random.nextInt(4) == 0) {
-      String how = random.nextBoolean() ? "at" : "least-modified";
-      more.put(how, Json.of(one(revisions, random)));
+      String revisionOption = random.nextBoolean() ? "at" : "least-modified";
+      options.put(revisionOption, Json.of(pick(revisions, random)));
     }
-    return request(StoreRequest.GET, key(random), more);
+    return request(StoreRequest.GET, key(random), options);
   }
 
   private static StoreRequest delete(RandomGenerator random) {
-    Map<String, Json> more = new LinkedHashMap<>();
+    Map<String, Json> options = new LinkedHashMap<>();
     if (random.nextInt(3) == 0) {
-      more.put("to", Json.of(one(ENDS, random)));
+      options.put("to", Json.of(pick(RANGE_ENDS, random)));
     }
-    flag("previous", 2, more, random);
-    return request(StoreRequest.DELETE, key(random), more);
+    maybeAddFlag("previous", 2, options, random);
+    return request(StoreRequest.DELETE, key(random), options);
   }
 
   /**
@@ -207,15 +221,17 @@ record RandomRequests(
    */
   private StoreRequest lease(RandomGenerator random) {
     if (leases.isEmpty() || random.nextBoolean()) {
-      return grant(StoreModel.LONG_SECONDS);
+      return grant(StoreModel.LONG_TTL_SECONDS);
     }
-    String word = random.nextInt(3) == 0 ? StoreRequest.RENEW : StoreRequest.REVOKE;
-    return request(word, Json.of(one(leases, random)), Map.of());
+    String typeName = random.nextInt(3) == 0 ? StoreRequest.RENEW : StoreRequest.REVOKE;
+    return request(typeName, Json.of(pick(leases, random)), Map.of());
   }
 
-  private StoreRequest putMortal() {
+  private StoreRequest putShortLeaseKey() {
     return request(
-        StoreRequest.PUT, Json.of(StoreRequest.MORTAL), Map.of("lease", Json.of(mortal)));
+        StoreRequest.PUT,
+        Json.of(StoreRequest.SHORT_LEASE_KEY),
+        Map.of("lease", Json.of(shortLease)));
   }
 
   private static StoreRequest grant(long seconds) {
@@ -234,15 +250,15 @@ record RandomRequests(
   }
 
   private Condition condition(RandomGenerator random) {
-    String of = one(COMPARED, random);
-    Json than =
-        switch (of) {
+    String target = pick(COMPARE_TARGETS, random);
+    Json operand =
+        switch (target) {
           case "value" -> value(random);
           case "version" -> Json.of(random.nextInt(3));
           default ->
-              Json.of(revisions.isEmpty() || random.nextBoolean() ? 0 : one(revisions, random));
+              Json.of(revisions.isEmpty() || random.nextBoolean() ? 0 : pick(revisions, random));
         };
-    return new Condition(of, one(KEYS, random), one(SIGNS, random), than);
+    return new Condition(target, pick(KEYS, random), pick(OPERATORS, random), operand);
   }
 
   private Json operations(RandomGenerator random, int depth) {

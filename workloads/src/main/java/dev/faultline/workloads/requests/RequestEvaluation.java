@@ -5,8 +5,8 @@ import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingLong;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.workloads.requests.Store.Held;
-import dev.faultline.workloads.requests.Store.Moment;
+import dev.faultline.workloads.requests.Store.KeyState;
+import dev.faultline.workloads.requests.Store.Snapshot;
 import dev.faultline.workloads.requests.StoreRequest.Condition;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,145 +27,152 @@ import org.jspecify.annotations.Nullable;
 final class RequestEvaluation {
 
   /** The number of past snapshots that a state keeps. */
-  private static final int REMEMBERED = 4;
+  private static final int MAX_SNAPSHOTS = 4;
 
-  private static final Json.Obj NOTHING = new Json.Obj(Map.of());
+  private static final Json.Obj EMPTY_RESPONSE = new Json.Obj(Map.of());
 
-  private final Store start;
-  private final Choices choices;
+  private final Store initialState;
+  private final ChoiceEnumerator choices;
 
   /** The revision in the actual response, or {@link Store#UNKNOWN} if there was none. */
   private final long reportedRevision;
 
-  private final TreeMap<String, Held> keys;
+  private final TreeMap<String, KeyState> keys;
   private final TreeMap<Long, Boolean> leases;
 
   /** The keys before the request. */
-  private final SortedMap<String, Held> before;
+  private final SortedMap<String, KeyState> keysBefore;
 
   private boolean wrote;
 
   /** Whether the request refers to a lease that does not exist, and so has no effect. */
-  private boolean refused;
+  private boolean leaseMissing;
 
   /**
-   * Starts an evaluation in the state {@code start}.
+   * Starts an evaluation in the state {@code initialState}.
    *
-   * @param ended whether to assume that all short leases have expired
+   * @param shortLeasesExpired whether to assume that all short leases have expired
    */
-  RequestEvaluation(Store start, long reportedRevision, boolean ended, Choices choices) {
-    this.start = start;
+  RequestEvaluation(
+      Store initialState,
+      long reportedRevision,
+      boolean shortLeasesExpired,
+      ChoiceEnumerator choices) {
+    this.initialState = initialState;
     this.reportedRevision = reportedRevision;
     this.choices = choices;
-    keys = new TreeMap<>(start.keys());
-    leases = new TreeMap<>(start.leases());
-    if (ended) {
-      leases.values().removeIf(mortal -> mortal);
-      keys.remove(StoreRequest.MORTAL);
+    keys = new TreeMap<>(initialState.keys());
+    leases = new TreeMap<>(initialState.leases());
+    if (shortLeasesExpired) {
+      leases.values().removeIf(isShort -> isShort);
+      keys.remove(StoreRequest.SHORT_LEASE_KEY);
     }
-    before = ended ? Collections.unmodifiableSortedMap(new TreeMap<>(keys)) : start.keys();
+    keysBefore =
+        shortLeasesExpired
+            ? Collections.unmodifiableSortedMap(new TreeMap<>(keys))
+            : initialState.keys();
   }
 
   private void end(long lease) {
     leases.remove(lease);
-    keys.values().removeIf(held -> held.lease() == lease);
+    keys.values().removeIf(keyState -> keyState.lease() == lease);
   }
 
   /** Applies {@code request} and returns the expected response. Must be called at most once. */
-  Json answer(StoreRequest request) {
-    Json answer = carryOut(request);
-    if (!refused) {
-      return answer;
+  Json evaluate(StoreRequest request) {
+    Json response = apply(request);
+    if (!leaseMissing) {
+      return response;
     }
     keys.clear();
-    keys.putAll(before);
+    keys.putAll(keysBefore);
     wrote = false;
-    return refusal();
+    return leaseNotFound();
   }
 
-  static Json refusal() {
+  static Json leaseNotFound() {
     return new Json.Obj(Map.of("refused", Json.of("there is no such lease")));
   }
 
   /** Returns the resulting state, or null if the revision in the actual response is too low. */
   @Nullable Store end() {
-    long least = start.revision() + (wrote ? 1 : 0);
+    long minRevision = initialState.revision() + (wrote ? 1 : 0);
     if (reportedRevision == UNKNOWN) {
-      return new Store(keys, leases, least, start.past());
+      return new Store(keys, leases, minRevision, initialState.past());
     }
-    if (reportedRevision < least) {
+    if (reportedRevision < minRevision) {
       return null;
     }
-    List<Moment> past = new ArrayList<>(start.past());
-    past.removeIf(moment -> moment.revision() == reportedRevision);
-    past.add(new Moment(reportedRevision, keys));
+    List<Snapshot> past = new ArrayList<>(initialState.past());
+    past.removeIf(snapshot -> snapshot.revision() == reportedRevision);
+    past.add(new Snapshot(reportedRevision, keys));
     return new Store(
         keys,
         leases,
         reportedRevision,
-        List.copyOf(past.subList(Math.max(0, past.size() - REMEMBERED), past.size())));
+        List.copyOf(past.subList(Math.max(0, past.size() - MAX_SNAPSHOTS), past.size())));
   }
 
-  private Json carryOut(StoreRequest request) {
-    return switch (request.word()) {
+  private Json apply(StoreRequest request) {
+    return switch (request.type()) {
       case StoreRequest.PUT -> put(request);
       case StoreRequest.GET -> get(request);
       case StoreRequest.DELETE -> delete(request);
       case StoreRequest.IF -> transact(request);
       case StoreRequest.RENEW -> {
-        refused |= !leases.containsKey(request.number(StoreRequest.RENEW));
-        yield NOTHING;
+        leaseMissing |= !leases.containsKey(request.number(StoreRequest.RENEW));
+        yield EMPTY_RESPONSE;
       }
       case StoreRequest.REVOKE -> {
-        refused |= !leases.containsKey(request.number(StoreRequest.REVOKE));
-        int had = keys.size();
+        leaseMissing |= !leases.containsKey(request.number(StoreRequest.REVOKE));
+        int sizeBefore = keys.size();
         end(request.number(StoreRequest.REVOKE));
-        wrote |= keys.size() < had;
-        yield NOTHING;
+        wrote |= keys.size() < sizeBefore;
+        yield EMPTY_RESPONSE;
       }
-      default -> throw new IllegalArgumentException("unknown request: " + request.word());
+      default -> throw new IllegalArgumentException("unknown request: " + request.type());
     };
   }
 
   /** Adds a granted lease, with the ID from the actual response. */
-  void grant(long lease, boolean mortal) {
-    leases.put(lease, mortal);
+  void grant(long lease, boolean isShort) {
+    leases.put(lease, isShort);
   }
 
   private Json put(StoreRequest request) {
     String key = request.text(StoreRequest.PUT);
     long lease = request.number("lease");
-    refused |= lease != 0 && !leases.containsKey(lease);
-    Held was = keys.get(key);
-    long revision = reportedRevision == UNKNOWN ? -(start.revision() + 1) : reportedRevision;
+    leaseMissing |= lease != 0 && !leases.containsKey(lease);
+    KeyState previous = keys.get(key);
+    long revision = reportedRevision == UNKNOWN ? -(initialState.revision() + 1) : reportedRevision;
     keys.put(
         key,
-        new Held(
+        new KeyState(
             request.text("value"),
-            was == null ? revision : was.created(),
+            previous == null ? revision : previous.createRevision(),
             revision,
-            was == null ? 1 : was.version() + 1,
+            previous == null ? 1 : previous.version() + 1,
             lease));
     wrote = true;
-    return was == null || !request.has("previous")
-        ? NOTHING
-        : new Json.Obj(Map.of("was", json(key, was, true)));
+    return previous == null || !request.has("previous")
+        ? EMPTY_RESPONSE
+        : new Json.Obj(Map.of("was", json(key, previous, true)));
   }
 
   private Json delete(StoreRequest request) {
-    SortedMap<String, Held> gone = new TreeMap<>(range(keys, request, StoreRequest.DELETE));
-    gone.keySet().forEach(keys::remove);
-    wrote |= !gone.isEmpty();
-    Json.Obj answer = NOTHING.with("count", Json.of(gone.size()));
+    SortedMap<String, KeyState> deleted = new TreeMap<>(range(keys, request, StoreRequest.DELETE));
+    deleted.keySet().forEach(keys::remove);
+    wrote |= !deleted.isEmpty();
+    Json.Obj response = EMPTY_RESPONSE.with("count", Json.of(deleted.size()));
     return request.has("previous")
-        ? answer.with("found", json(List.copyOf(gone.entrySet()), true))
-        : answer;
+        ? response.with("found", json(List.copyOf(deleted.entrySet()), true))
+        : response;
   }
 
   /** Returns the entries that a request addresses: a single key, or a half-open range. */
-  private static SortedMap<String, Held> range(
-      SortedMap<String, Held> keys, StoreRequest request, String word) {
-    String from = request.text(word);
+  private static SortedMap<String, KeyState> range(
+      SortedMap<String, KeyState> keys, StoreRequest request, String typeName) {
+    String from = request.text(typeName);
     String to = request.has("to") ? request.text("to") : from + '\0';
     return from.compareTo(to) < 0 ? keys.subMap(from, to) : new TreeMap<>();
   }
@@ -174,74 +181,77 @@ final class RequestEvaluation {
 
   private Json get(StoreRequest request) {
     long revision = request.number("at");
-    SortedMap<String, Held> seen = keys;
+    SortedMap<String, KeyState> visibleKeys = keys;
     if (revision != 0) {
-      Moment then =
-          start.past().stream()
-              .filter(moment -> moment.revision() == revision)
+      Snapshot pastSnapshot =
+          initialState.past().stream()
+              .filter(snapshot -> snapshot.revision() == revision)
               .findFirst()
               .orElse(null);
-      if (then == null
-          || range(then.keys(), request, StoreRequest.GET).containsKey(StoreRequest.MORTAL)) {
+      if (pastSnapshot == null
+          || range(pastSnapshot.keys(), request, StoreRequest.GET)
+              .containsKey(StoreRequest.SHORT_LEASE_KEY)) {
         // The snapshot is unknown, or it is unknown whether the short lease's key still existed.
         return Json.NULL;
       }
-      seen = then.keys();
+      visibleKeys = pastSnapshot.keys();
     }
-    List<Map.Entry<String, Held>> found =
-        new ArrayList<>(range(seen, request, StoreRequest.GET).entrySet());
-    Json.Obj answer = NOTHING.with("count", Json.of(found.size()));
+    List<Map.Entry<String, KeyState>> found =
+        new ArrayList<>(range(visibleKeys, request, StoreRequest.GET).entrySet());
+    Json.Obj response = EMPTY_RESPONSE.with("count", Json.of(found.size()));
     if (request.has("count-only")) {
-      return answer;
+      return response;
     }
-    String by = request.text("by");
-    boolean asksRevisions =
-        by.equals("created") || by.equals("modified") || request.has("least-modified");
-    if (asksRevisions && found.stream().anyMatch(entry -> hasUnknown(entry.getValue()))) {
-      return answer.with("more", Json.NULL).with("found", Json.NULL);
+    String sortTarget = request.text("by");
+    boolean needsRevisions =
+        sortTarget.equals("created")
+            || sortTarget.equals("modified")
+            || request.has("least-modified");
+    if (needsRevisions && found.stream().anyMatch(entry -> hasUnknownRevision(entry.getValue()))) {
+      return response.with("more", Json.NULL).with("found", Json.NULL);
     }
     if (request.has("least-modified")) {
-      found.removeIf(entry -> entry.getValue().modified() < request.number("least-modified"));
+      found.removeIf(entry -> entry.getValue().modRevision() < request.number("least-modified"));
     }
-    if (!by.isEmpty()) {
-      Comparator<Map.Entry<String, Held>> order = order(by);
+    if (!sortTarget.isEmpty()) {
+      Comparator<Map.Entry<String, KeyState>> order = order(sortTarget);
       found.sort(request.has("descend") ? order.reversed() : order);
     }
     int limit = (int) request.number("limit");
     boolean more = limit > 0 && found.size() > limit;
-    return answer
+    return response
         .with("more", Json.of(more))
         .with("found", json(more ? found.subList(0, limit) : found, !request.has("keys-only")));
   }
 
-  private static boolean hasUnknown(Held held) {
-    return held.created() < 0 || held.modified() < 0;
+  private static boolean hasUnknownRevision(KeyState keyState) {
+    return keyState.createRevision() < 0 || keyState.modRevision() < 0;
   }
 
-  private static Comparator<Map.Entry<String, Held>> order(String by) {
-    return switch (by) {
+  private static Comparator<Map.Entry<String, KeyState>> order(String sortTarget) {
+    return switch (sortTarget) {
       case "value" -> comparing(entry -> entry.getValue().value());
       case "version" -> comparingLong(entry -> entry.getValue().version());
-      case "created" -> comparingLong(entry -> entry.getValue().created());
-      case "modified" -> comparingLong(entry -> entry.getValue().modified());
+      case "created" -> comparingLong(entry -> entry.getValue().createRevision());
+      case "modified" -> comparingLong(entry -> entry.getValue().modRevision());
       default -> Map.Entry.comparingByKey();
     };
   }
 
-  private static Json json(List<Map.Entry<String, Held>> entries, boolean withValues) {
+  private static Json json(List<Map.Entry<String, KeyState>> entries, boolean withValues) {
     return new Json.Array(
         entries.stream().map(entry -> json(entry.getKey(), entry.getValue(), withValues)).toList());
   }
 
   /** Returns the JSON form of a key-value entry in a response. */
-  static Json json(String key, Held held, boolean withValue) {
+  static Json json(String key, KeyState keyState, boolean withValue) {
     return Json.array(
         Json.of(key),
-        Json.of(withValue ? held.value() : ""),
-        revision(held.created()),
-        revision(held.modified()),
-        Json.of(held.version()),
-        Json.of(held.lease()));
+        Json.of(withValue ? keyState.value() : ""),
+        revision(keyState.createRevision()),
+        revision(keyState.modRevision()),
+        Json.of(keyState.version()),
+        Json.of(keyState.lease()));
   }
 
   private static Json revision(long revision) {
@@ -257,49 +267,49 @@ final class RequestEvaluation {
   private Json transact(StoreRequest request) {
     boolean holds = true;
     for (Condition condition : request.conditions()) {
-      holds &= holds(condition, before.getOrDefault(condition.key(), Held.ABSENT));
+      holds &= holds(condition, keysBefore.getOrDefault(condition.key(), KeyState.ABSENT));
     }
-    List<Json> answers = new ArrayList<>();
+    List<Json> responses = new ArrayList<>();
     for (StoreRequest each : request.requests(holds ? "then" : "else")) {
-      answers.add(carryOut(each));
+      responses.add(apply(each));
     }
-    Map<String, Json> answer = new LinkedHashMap<>();
-    answer.put("held", Json.of(holds));
-    answer.put("answers", new Json.Array(answers));
-    return new Json.Obj(answer);
+    Map<String, Json> response = new LinkedHashMap<>();
+    response.put("held", Json.of(holds));
+    response.put("answers", new Json.Array(responses));
+    return new Json.Obj(response);
   }
 
   /**
    * Evaluates a condition. Any value comparison on a missing key is false, even with the empty
    * string.
    */
-  private boolean holds(Condition condition, Held held) {
+  private boolean holds(Condition condition, KeyState keyState) {
     if (condition.of().equals("value")) {
-      return held.version() != 0
-          && condition.than() instanceof Json.Text(String value)
-          && holds(condition.sign(), held.value().compareTo(value));
+      return keyState.version() != 0
+          && condition.operand() instanceof Json.Text(String value)
+          && holds(condition.operator(), keyState.value().compareTo(value));
     }
     long number =
         switch (condition.of()) {
-          case "version" -> held.version();
-          case "created" -> held.created();
-          case "modified" -> held.modified();
+          case "version" -> keyState.version();
+          case "created" -> keyState.createRevision();
+          case "modified" -> keyState.modRevision();
           default -> throw new IllegalArgumentException("unknown condition: " + condition);
         };
-    long than = condition.than() instanceof Json.Int(long value) ? value : 0;
-    boolean isKnown = number >= 0 || than < -number;
+    long operand = condition.operand() instanceof Json.Int(long value) ? value : 0;
+    boolean isKnown = number >= 0 || operand < -number;
     return isKnown
-        ? holds(condition.sign(), Long.compare(Math.abs(number), than))
-        : choices.either();
+        ? holds(condition.operator(), Long.compare(Math.abs(number), operand))
+        : choices.choose();
   }
 
-  private static boolean holds(String sign, int order) {
-    return switch (sign) {
+  private static boolean holds(String operator, int order) {
+    return switch (operator) {
       case "=" -> order == 0;
       case "!" -> order != 0;
       case "<" -> order < 0;
       case ">" -> order > 0;
-      default -> throw new IllegalArgumentException("unknown sign: " + sign);
+      default -> throw new IllegalArgumentException("unknown sign: " + operator);
     };
   }
 }

@@ -10,7 +10,7 @@ import dev.faultline.workloads.etcd.CallFailure;
 import dev.faultline.workloads.etcd.ErrorTable;
 import dev.faultline.workloads.etcd.EtcdOperation;
 import dev.faultline.workloads.etcd.EtcdTransport;
-import dev.faultline.workloads.requests.Store.Held;
+import dev.faultline.workloads.requests.Store.KeyState;
 import dev.faultline.workloads.requests.StoreRequest.Condition;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -43,11 +43,11 @@ import org.jspecify.annotations.Nullable;
  */
 record RequestOperation(String group, StoreRequest request) implements EtcdOperation {
 
-  private static final Json.Obj NOTHING = new Json.Obj(Map.of());
+  private static final Json.Obj EMPTY_OBJECT = new Json.Obj(Map.of());
 
   @Override
   public String f() {
-    return request.word().equals(StoreRequest.IF) ? "txn" : request.word();
+    return request.type().equals(StoreRequest.IF) ? "txn" : request.type();
   }
 
   @Override
@@ -62,12 +62,12 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
 
   @Override
   public boolean isReadOnly() {
-    return request.word().equals(StoreRequest.GET);
+    return request.type().equals(StoreRequest.GET);
   }
 
   @Override
   public boolean isClusterWide() {
-    return request.word().equals(StoreRequest.COMPACT);
+    return request.type().equals(StoreRequest.COMPACT);
   }
 
   @Override
@@ -81,12 +81,12 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
    */
   @Override
   public CompletionStage<Outcome> perform(EtcdTransport etcd) {
-    return etcd.call(this::ask)
-        .<Outcome>thenApply(answer -> new Outcome.Ok(answer, meta(answer)))
+    return etcd.call(this::send)
+        .<Outcome>thenApply(result -> new Outcome.Ok(result, meta(result)))
         .exceptionally(error -> {
           CallFailure failure = CallFailure.of(error);
           return ErrorTable.etcd().classify(failure).code().equals("not-found")
-              ? new Outcome.Ok(RequestEvaluation.refusal(), null)
+              ? new Outcome.Ok(RequestEvaluation.leaseNotFound(), null)
               : ErrorTable.etcd().outcome(this, failure);
         });
   }
@@ -95,88 +95,103 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
    * Repeats the response's revision as metadata, where it is compared with those of other groups.
    * The model alone checks a transaction with only comparisons, which etcd evaluates locally.
    */
-  private Json.@Nullable Obj meta(Json answer) {
-    return Members.member(answer, StoreModel.REVISION) instanceof Json.Int revision
+  private Json.@Nullable Obj meta(Json result) {
+    return Members.member(result, StoreModel.REVISION) instanceof Json.Int revision
             && !request.onlyCompares()
-        ? NOTHING.with(StoreModel.REVISION, revision)
+        ? EMPTY_OBJECT.with(StoreModel.REVISION, revision)
         : null;
   }
 
-  private CompletableFuture<Json> ask(Client client) {
-    KV keys = client.getKVClient();
-    return switch (request.word()) {
+  private CompletableFuture<Json> send(Client client) {
+    KV kvClient = client.getKVClient();
+    return switch (request.type()) {
       case StoreRequest.PUT ->
-          keys.put(name(request, StoreRequest.PUT), bytes(request.text("value")), put(request))
-              .thenApply(done -> at(done.getHeader().getRevision(), answer(done)));
+          kvClient
+              .put(
+                  prefixedKey(request, StoreRequest.PUT),
+                  bytes(request.text("value")),
+                  putOption(request))
+              .thenApply(response ->
+                  withRevision(response.getHeader().getRevision(), responseJson(response)));
       case StoreRequest.GET ->
-          keys.get(name(request, StoreRequest.GET), get(request))
-              .thenApply(found -> at(found.getHeader().getRevision(), answer(request, found)));
+          kvClient
+              .get(prefixedKey(request, StoreRequest.GET), getOption(request))
+              .thenApply(response ->
+                  withRevision(
+                      response.getHeader().getRevision(), responseJson(request, response)));
       case StoreRequest.DELETE ->
-          keys.delete(name(request, StoreRequest.DELETE), delete(request))
-              .thenApply(done -> at(done.getHeader().getRevision(), answer(request, done)));
+          kvClient
+              .delete(prefixedKey(request, StoreRequest.DELETE), deleteOption(request))
+              .thenApply(response ->
+                  withRevision(
+                      response.getHeader().getRevision(), responseJson(request, response)));
       case StoreRequest.IF ->
-          keys.txn()
+          kvClient
+              .txn()
               .If(conditions(request))
               .Then(operations(request, "then"))
               .Else(operations(request, "else"))
               .commit()
-              .thenApply(done -> at(done.getHeader().getRevision(), answer(request, done)));
+              .thenApply(response ->
+                  withRevision(
+                      response.getHeader().getRevision(), responseJson(request, response)));
       case StoreRequest.GRANT ->
           client
               .getLeaseClient()
               .grant(request.number(StoreRequest.GRANT))
               .thenApply(granted ->
-                  at(
+                  withRevision(
                       granted.getHeader().getRevision(),
-                      NOTHING.with("lease", Json.of(granted.getID()))));
+                      EMPTY_OBJECT.with("lease", Json.of(granted.getID()))));
       // The revision in etcd's keep-alive response may predate the renewal, so it is omitted.
       case StoreRequest.RENEW ->
           client
               .getLeaseClient()
               .keepAliveOnce(request.number(StoreRequest.RENEW))
-              .thenApply(unused -> NOTHING);
+              .thenApply(unused -> EMPTY_OBJECT);
       case StoreRequest.REVOKE ->
           client
               .getLeaseClient()
               .revoke(request.number(StoreRequest.REVOKE))
-              .thenApply(done -> at(done.getHeader().getRevision(), NOTHING));
+              .thenApply(
+                  response -> withRevision(response.getHeader().getRevision(), EMPTY_OBJECT));
       case StoreRequest.COMPACT ->
-          keys.compact(request.number(StoreRequest.COMPACT)).thenApply(unused -> NOTHING);
-      default -> throw new IllegalArgumentException("unknown request: " + request.word());
+          kvClient.compact(request.number(StoreRequest.COMPACT)).thenApply(unused -> EMPTY_OBJECT);
+      default -> throw new IllegalArgumentException("unknown request: " + request.type());
     };
   }
 
-  private static Json at(long revision, Json.Obj answer) {
-    return answer.with(StoreModel.REVISION, Json.of(revision));
+  private static Json withRevision(long revision, Json.Obj result) {
+    return result.with(StoreModel.REVISION, Json.of(revision));
   }
 
   // ---- requests
 
-  private ByteSequence name(StoreRequest of, String word) {
-    return bytes(group + "/" + of.text(word));
+  private ByteSequence prefixedKey(StoreRequest storeRequest, String member) {
+    return bytes(group + "/" + storeRequest.text(member));
   }
 
-  private static PutOption put(StoreRequest of) {
-    PutOption.Builder option = PutOption.builder().withLeaseId(of.number("lease"));
-    return of.has("previous") ? option.withPrevKV().build() : option.build();
+  private static PutOption putOption(StoreRequest storeRequest) {
+    PutOption.Builder option = PutOption.builder().withLeaseId(storeRequest.number("lease"));
+    return storeRequest.has("previous") ? option.withPrevKV().build() : option.build();
   }
 
-  private GetOption get(StoreRequest of) {
+  private GetOption getOption(StoreRequest storeRequest) {
     GetOption.Builder option =
         GetOption.builder()
-            .withLimit(of.number("limit"))
-            .withRevision(of.number("at"))
-            .withKeysOnly(of.has("keys-only"))
-            .withCountOnly(of.has("count-only"))
-            .withMinModRevision(of.number("least-modified"));
-    if (of.has("to")) {
-      option.withRange(name(of, "to"));
+            .withLimit(storeRequest.number("limit"))
+            .withRevision(storeRequest.number("at"))
+            .withKeysOnly(storeRequest.has("keys-only"))
+            .withCountOnly(storeRequest.has("count-only"))
+            .withMinModRevision(storeRequest.number("least-modified"));
+    if (storeRequest.has("to")) {
+      option.withRange(prefixedKey(storeRequest, "to"));
     }
-    if (of.has("by")) {
+    if (storeRequest.has("by")) {
       option
-          .withSortOrder(of.has("descend") ? SortOrder.DESCEND : SortOrder.ASCEND)
+          .withSortOrder(storeRequest.has("descend") ? SortOrder.DESCEND : SortOrder.ASCEND)
           .withSortField(
-              switch (of.text("by")) {
+              switch (storeRequest.text("by")) {
                 case "value" -> SortTarget.VALUE;
                 case "version" -> SortTarget.VERSION;
                 case "created" -> SortTarget.CREATE;
@@ -187,20 +202,22 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
     return option.build();
   }
 
-  private DeleteOption delete(StoreRequest of) {
-    DeleteOption.Builder option = DeleteOption.builder().withPrevKV(of.has("previous"));
-    return of.has("to") ? option.withRange(name(of, "to")).build() : option.build();
+  private DeleteOption deleteOption(StoreRequest storeRequest) {
+    DeleteOption.Builder option = DeleteOption.builder().withPrevKV(storeRequest.has("previous"));
+    return storeRequest.has("to")
+        ? option.withRange(prefixedKey(storeRequest, "to")).build()
+        : option.build();
   }
 
-  private Cmp[] conditions(StoreRequest of) {
-    return of.conditions().stream().map(this::condition).toArray(Cmp[]::new);
+  private Cmp[] conditions(StoreRequest storeRequest) {
+    return storeRequest.conditions().stream().map(this::condition).toArray(Cmp[]::new);
   }
 
   private Cmp condition(Condition condition) {
-    long number = condition.than() instanceof Json.Int(long value) ? value : 0;
+    long number = condition.operand() instanceof Json.Int(long value) ? value : 0;
     return new Cmp(
         bytes(group + "/" + condition.key()),
-        switch (condition.sign()) {
+        switch (condition.operator()) {
           case "<" -> Cmp.Op.LESS;
           case ">" -> Cmp.Op.GREATER;
           case "!" -> Cmp.Op.NOT_EQUAL;
@@ -210,63 +227,77 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
           case "version" -> CmpTarget.version(number);
           case "created" -> CmpTarget.createRevision(number);
           case "modified" -> CmpTarget.modRevision(number);
-          default -> CmpTarget.value(bytes(((Json.Text) condition.than()).value()));
+          default -> CmpTarget.value(bytes(((Json.Text) condition.operand()).value()));
         });
   }
 
-  private Op[] operations(StoreRequest of, String branch) {
-    return of.requests(branch).stream().map(this::operation).toArray(Op[]::new);
+  private Op[] operations(StoreRequest storeRequest, String branch) {
+    return storeRequest.requests(branch).stream().map(this::operation).toArray(Op[]::new);
   }
 
-  private Op operation(StoreRequest of) {
-    return switch (of.word()) {
-      case StoreRequest.PUT -> Op.put(name(of, StoreRequest.PUT), bytes(of.text("value")), put(of));
-      case StoreRequest.GET -> Op.get(name(of, StoreRequest.GET), get(of));
-      case StoreRequest.DELETE -> Op.delete(name(of, StoreRequest.DELETE), delete(of));
-      default -> Op.txn(conditions(of), operations(of, "then"), operations(of, "else"));
+  private Op operation(StoreRequest storeRequest) {
+    return switch (storeRequest.type()) {
+      case StoreRequest.PUT ->
+          Op.put(
+              prefixedKey(storeRequest, StoreRequest.PUT),
+              bytes(storeRequest.text("value")),
+              putOption(storeRequest));
+      case StoreRequest.GET ->
+          Op.get(prefixedKey(storeRequest, StoreRequest.GET), getOption(storeRequest));
+      case StoreRequest.DELETE ->
+          Op.delete(prefixedKey(storeRequest, StoreRequest.DELETE), deleteOption(storeRequest));
+      default ->
+          Op.txn(
+              conditions(storeRequest),
+              operations(storeRequest, "then"),
+              operations(storeRequest, "else"));
     };
   }
 
   // ---- responses
 
-  private Json.Obj answer(PutResponse done) {
-    return done.hasPrevKv() ? NOTHING.with("was", json(done.getPrevKv())) : NOTHING;
+  private Json.Obj responseJson(PutResponse response) {
+    return response.hasPrevKv()
+        ? EMPTY_OBJECT.with("was", json(response.getPrevKv()))
+        : EMPTY_OBJECT;
   }
 
-  private Json.Obj answer(StoreRequest of, GetResponse found) {
-    Json.Obj answer = NOTHING.with("count", Json.of(found.getCount()));
-    return of.has("count-only")
-        ? answer
-        : answer.with("more", Json.of(found.isMore())).with("found", json(found.getKvs()));
+  private Json.Obj responseJson(StoreRequest storeRequest, GetResponse response) {
+    Json.Obj result = EMPTY_OBJECT.with("count", Json.of(response.getCount()));
+    return storeRequest.has("count-only")
+        ? result
+        : result.with("more", Json.of(response.isMore())).with("found", json(response.getKvs()));
   }
 
-  private Json.Obj answer(StoreRequest of, DeleteResponse done) {
-    Json.Obj answer = NOTHING.with("count", Json.of(done.getDeleted()));
-    return of.has("previous") ? answer.with("found", json(done.getPrevKvs())) : answer;
+  private Json.Obj responseJson(StoreRequest storeRequest, DeleteResponse response) {
+    Json.Obj result = EMPTY_OBJECT.with("count", Json.of(response.getDeleted()));
+    return storeRequest.has("previous")
+        ? result.with("found", json(response.getPrevKvs()))
+        : result;
   }
 
   /**
    * Restores the order of a transaction's responses. jetcd groups them by type, preserving the
    * order within each type.
    */
-  private Json.Obj answer(StoreRequest of, TxnResponse done) {
-    Iterator<PutResponse> puts = done.getPutResponses().iterator();
-    Iterator<GetResponse> gets = done.getGetResponses().iterator();
-    Iterator<DeleteResponse> deletions = done.getDeleteResponses().iterator();
-    Iterator<TxnResponse> transactions = done.getTxnResponses().iterator();
-    List<Json> answers = new ArrayList<>();
-    for (StoreRequest each : of.requests(done.isSucceeded() ? "then" : "else")) {
-      answers.add(
-          switch (each.word()) {
-            case StoreRequest.PUT -> answer(puts.next());
-            case StoreRequest.GET -> answer(each, gets.next());
-            case StoreRequest.DELETE -> answer(each, deletions.next());
-            default -> answer(each, transactions.next());
+  private Json.Obj responseJson(StoreRequest storeRequest, TxnResponse response) {
+    Iterator<PutResponse> puts = response.getPutResponses().iterator();
+    Iterator<GetResponse> gets = response.getGetResponses().iterator();
+    Iterator<DeleteResponse> deletions = response.getDeleteResponses().iterator();
+    Iterator<TxnResponse> transactions = response.getTxnResponses().iterator();
+    List<Json> results = new ArrayList<>();
+    for (StoreRequest each : storeRequest.requests(response.isSucceeded() ? "then" : "else")) {
+      results.add(
+          switch (each.type()) {
+            case StoreRequest.PUT -> responseJson(puts.next());
+            case StoreRequest.GET -> responseJson(each, gets.next());
+            case StoreRequest.DELETE -> responseJson(each, deletions.next());
+            default -> responseJson(each, transactions.next());
           });
     }
-    return NOTHING
-        .with("held", Json.of(done.isSucceeded()))
-        .with("answers", new Json.Array(answers));
+    return EMPTY_OBJECT
+        .with("held", Json.of(response.isSucceeded()))
+        .with("answers", new Json.Array(results));
   }
 
   private Json json(List<KeyValue> found) {
@@ -275,14 +306,14 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
 
   private Json json(KeyValue found) {
     String name = text(found.getKey());
-    Held held =
-        new Held(
+    KeyState keyState =
+        new KeyState(
             text(found.getValue()),
             found.getCreateRevision(),
             found.getModRevision(),
             found.getVersion(),
             found.getLease());
     return RequestEvaluation.json(
-        name.startsWith(group + "/") ? name.substring(group.length() + 1) : name, held, true);
+        name.startsWith(group + "/") ? name.substring(group.length() + 1) : name, keyState, true);
   }
 }

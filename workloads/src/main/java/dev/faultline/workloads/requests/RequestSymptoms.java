@@ -74,8 +74,8 @@ final class RequestSymptoms {
   private static long revision(History history, int event) {
     return history.type(event) == EventType.OK
             && Members.member(history.value(event), StoreModel.REVISION)
-                instanceof Json.Int(long at)
-        ? at
+                instanceof Json.Int(long value)
+        ? value
         : 0;
   }
 
@@ -92,7 +92,7 @@ final class RequestSymptoms {
             .filter(RequestType.PAST_READ::occursIn)
             .filter(request ->
                 request
-                    .all()
+                    .flatten()
                     .anyMatch(each -> each.has(StoreRequest.PUT) || each.has(StoreRequest.DELETE)))
             .isPresent();
   }

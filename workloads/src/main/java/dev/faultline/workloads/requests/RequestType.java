@@ -30,13 +30,13 @@ enum RequestType {
   /** Returns whether {@code request} is of this type, or contains a request that is. */
   boolean occursIn(StoreRequest request) {
     return switch (this) {
-      case DELETE -> request.all().anyMatch(each -> each.word().equals(StoreRequest.DELETE));
-      case LEASE -> request.word().equals(StoreRequest.GRANT);
-      case COMPACT -> request.word().equals(StoreRequest.COMPACT);
-      case TXN -> request.word().equals(StoreRequest.IF);
-      case NESTED_TXN -> request.all().filter(TXN::occursIn).count() > 1;
+      case DELETE -> request.flatten().anyMatch(each -> each.type().equals(StoreRequest.DELETE));
+      case LEASE -> request.type().equals(StoreRequest.GRANT);
+      case COMPACT -> request.type().equals(StoreRequest.COMPACT);
+      case TXN -> request.type().equals(StoreRequest.IF);
+      case NESTED_TXN -> request.flatten().filter(TXN::occursIn).count() > 1;
       case COMPARE_ONLY_TXN -> request.onlyCompares();
-      case PAST_READ -> request.all().anyMatch(each -> each.has("at"));
+      case PAST_READ -> request.flatten().anyMatch(each -> each.has("at"));
       case PAST_READ_IN_TXN -> TXN.occursIn(request) && PAST_READ.occursIn(request);
     };
   }

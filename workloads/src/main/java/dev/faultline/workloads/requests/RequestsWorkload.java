@@ -25,7 +25,7 @@ public final class RequestsWorkload implements Workload {
           "requests",
           "Send random key, lease and transaction requests of the etcd API. Checks the responses against a model of etcd.",
           List.of(RequestType.EXCLUDED),
-          chosen -> new RequestsWorkload(chosen.of(RequestType.EXCLUDED)));
+          options -> new RequestsWorkload(options.of(RequestType.EXCLUDED)));
 
   /** With more clients, there would be too many possible orders to check. */
   private static final int CLIENTS_PER_GROUP = 3;
@@ -76,11 +76,11 @@ public final class RequestsWorkload implements Workload {
 
   @Override
   public Generator finalPhase(List<String> nodes, Collection<String> groups) {
-    StoreRequest all =
+    StoreRequest readAll =
         new StoreRequest(
             new Json.Obj(Map.of(StoreRequest.GET, Json.of("")))
-                .with("to", Json.of(StoreRequest.END)));
-    return FinalReads.throughEach(
-        nodes.size(), groups.stream().map(group -> new RequestOperation(group, all)).toList());
+                .with("to", Json.of(StoreRequest.RANGE_END)));
+    return FinalReads.onEachNode(
+        nodes.size(), groups.stream().map(group -> new RequestOperation(group, readAll)).toList());
   }
 }

@@ -12,10 +12,10 @@ import java.util.SortedMap;
  * @param past snapshots at recent known revisions, newest last
  */
 record Store(
-    SortedMap<String, Held> keys,
+    SortedMap<String, KeyState> keys,
     SortedMap<Long, Boolean> leases,
     long revision,
-    List<Moment> past) {
+    List<Snapshot> past) {
 
   /** The revision of a request that got no response. */
   static final long UNKNOWN = 0;
@@ -23,17 +23,17 @@ record Store(
   /**
    * A key's value and metadata.
    *
-   * @param created the create revision; if negative, it is unknown and the absolute value is a
-   *     lower bound
-   * @param modified the mod revision, encoded in the same way
+   * @param createRevision the create revision; if negative, it is unknown and the absolute value is
+   *     a lower bound
+   * @param modRevision the mod revision, encoded in the same way
    * @param lease the ID of the attached lease, or 0 if there is none
    */
-  record Held(String value, long created, long modified, long version, long lease) {
+  record KeyState(String value, long createRevision, long modRevision, long version, long lease) {
 
     /** The metadata that comparisons use for a missing key. */
-    static final Held ABSENT = new Held("", 0, 0, 0, 0);
+    static final KeyState ABSENT = new KeyState("", 0, 0, 0, 0);
   }
 
   /** A snapshot of the keys at a revision. */
-  record Moment(long revision, SortedMap<String, Held> keys) {}
+  record Snapshot(long revision, SortedMap<String, KeyState> keys) {}
 }

@@ -19,7 +19,7 @@ record StoreModel() implements NondeterministicModel<Store> {
   static final String REVISION = "revision";
 
   /** The TTL of a long lease. Any shorter lease may expire during a run. */
-  static final long LONG_SECONDS = 3600;
+  static final long LONG_TTL_SECONDS = 3600;
 
   @Override
   public String name() {
@@ -38,68 +38,74 @@ record StoreModel() implements NondeterministicModel<Store> {
    */
   @Override
   public Set<Store> step(Store store, Call call) {
-    Set<Store> after = step(store, call, false);
-    return after.isEmpty() && store.leases().containsValue(true) ? step(store, call, true) : after;
+    Set<Store> nextStates = step(store, call, false);
+    return nextStates.isEmpty() && store.leases().containsValue(true)
+        ? step(store, call, true)
+        : nextStates;
   }
 
-  private static Set<Store> step(Store store, Call call, boolean ended) {
+  private static Set<Store> step(Store store, Call call, boolean shortLeasesExpired) {
     StoreRequest request = StoreRequest.of(call.argument());
-    Set<Store> after = new LinkedHashSet<>();
-    var choices = new Choices();
+    Set<Store> nextStates = new LinkedHashSet<>();
+    var choices = new ChoiceEnumerator();
     do {
-      Store next = step(store, request, call, ended, choices);
+      Store next = step(store, request, call, shortLeasesExpired, choices);
       if (next != null) {
-        after.add(next);
+        nextStates.add(next);
       }
     } while (choices.next());
-    return after;
+    return nextStates;
   }
 
   private static @Nullable Store step(
-      Store store, StoreRequest request, Call call, boolean ended, Choices choices) {
+      Store store,
+      StoreRequest request,
+      Call call,
+      boolean shortLeasesExpired,
+      ChoiceEnumerator choices) {
     boolean answered = call.answer() == Call.Answer.OK;
     Json.Obj response = call.result() instanceof Json.Obj result ? result : new Json.Obj(Map.of());
     long revision =
         response.members().get(REVISION) instanceof Json.Int(long number) ? number : Store.UNKNOWN;
-    var turn = new RequestEvaluation(store, revision, ended, choices);
-    switch (request.word()) {
+    var evaluation = new RequestEvaluation(store, revision, shortLeasesExpired, choices);
+    switch (request.type()) {
       case StoreRequest.COMPACT -> {
         return store;
       }
       case StoreRequest.GRANT -> {
         if (response.members().get("lease") instanceof Json.Int(long lease)) {
-          turn.grant(lease, request.number(StoreRequest.GRANT) < LONG_SECONDS);
+          evaluation.grant(lease, request.number(StoreRequest.GRANT) < LONG_TTL_SECONDS);
         }
       }
       default -> {
-        Json expected = turn.answer(request);
-        if (answered && !agree(expected, response)) {
+        Json expected = evaluation.evaluate(request);
+        if (answered && !matches(expected, response)) {
           return null;
         }
       }
     }
-    return turn.end();
+    return evaluation.end();
   }
 
   /**
    * Reports whether the actual response {@code response} matches {@code expected}. An expected JSON
    * null matches anything, and the response may also contain a revision.
    */
-  private static boolean agree(@Nullable Json expected, @Nullable Json response) {
+  private static boolean matches(@Nullable Json expected, @Nullable Json response) {
     return switch (expected) {
       case null -> response == null;
       case Json.Null unused -> true;
       case Json.Obj(Map<String, Json> members) ->
-          response instanceof Json.Obj(Map<String, Json> others)
+          response instanceof Json.Obj(Map<String, Json> actual)
               && members.entrySet().stream()
-                  .allMatch(member -> agree(member.getValue(), others.get(member.getKey())))
-              && others.keySet().stream()
+                  .allMatch(member -> matches(member.getValue(), actual.get(member.getKey())))
+              && actual.keySet().stream()
                   .allMatch(name -> members.containsKey(name) || name.equals(REVISION));
       case Json.Array(List<Json> values) ->
-          response instanceof Json.Array(List<Json> others)
-              && others.size() == values.size()
+          response instanceof Json.Array(List<Json> actual)
+              && actual.size() == values.size()
               && IntStream.range(0, values.size())
-                  .allMatch(i -> agree(values.get(i), others.get(i)));
+                  .allMatch(i -> matches(values.get(i), actual.get(i)));
       default -> expected.equals(response);
     };
   }
@@ -110,7 +116,7 @@ record StoreModel() implements NondeterministicModel<Store> {
    */
   @Override
   public boolean isReadOnly(Call call) {
-    return StoreRequest.of(call.argument()).word().equals(StoreRequest.COMPACT);
+    return StoreRequest.of(call.argument()).type().equals(StoreRequest.COMPACT);
   }
 
   @Override
@@ -129,7 +135,7 @@ record StoreModel() implements NondeterministicModel<Store> {
   }
 
   private static void check(StoreRequest request) {
-    switch (request.word()) {
+    switch (request.type()) {
       case StoreRequest.IF -> {
         var unused = request.conditions();
         request.requests("then").forEach(StoreModel::check);
@@ -142,7 +148,7 @@ record StoreModel() implements NondeterministicModel<Store> {
           StoreRequest.RENEW,
           StoreRequest.REVOKE,
           StoreRequest.COMPACT -> {}
-      default -> throw new IllegalArgumentException("unknown request: " + request.word());
+      default -> throw new IllegalArgumentException("unknown request: " + request.type());
     }
   }
 }

@@ -21,10 +21,10 @@ record StoreRequest(Json.Obj json) {
   static final String COMPACT = "compact";
 
   /** The only key that is attached to a short, expiring lease. It is put once. */
-  static final String MORTAL = "e";
+  static final String SHORT_LEASE_KEY = "e";
 
   /** A range end that sorts after all of a group's keys. */
-  static final String END = "~";
+  static final String RANGE_END = "~";
 
   static StoreRequest of(Json json) {
     if (json instanceof Json.Obj request && !request.members().isEmpty()) {
@@ -33,7 +33,7 @@ record StoreRequest(Json.Obj json) {
     throw new IllegalArgumentException("invalid request: " + json);
   }
 
-  String word() {
+  String type() {
     return json.members().keySet().iterator().next();
   }
 
@@ -61,39 +61,39 @@ record StoreRequest(Json.Obj json) {
 
   /** Returns whether this is a transaction without requests in either branch. */
   boolean onlyCompares() {
-    return word().equals(IF) && list("then").isEmpty() && list("else").isEmpty();
+    return type().equals(IF) && list("then").isEmpty() && list("else").isEmpty();
   }
 
   /** Returns this request and all that are nested in it. */
-  Stream<StoreRequest> all() {
+  Stream<StoreRequest> flatten() {
     return Stream.concat(
         Stream.of(this),
         Stream.of("then", "else")
             .flatMap(branch -> requests(branch).stream())
-            .flatMap(StoreRequest::all));
+            .flatMap(StoreRequest::flatten));
   }
 
   /**
    * A comparison that guards a transaction.
    *
    * @param of the compared attribute of the key: value, version, created or modified
-   * @param sign the operator, one of {@code = ! < >}
+   * @param operator the operator, one of {@code = ! < >}
    */
-  record Condition(String of, String key, String sign, Json than) {
+  record Condition(String of, String key, String operator, Json operand) {
 
     static Condition of(Json json) {
-      if (json instanceof Json.Array(List<Json> words)
-          && words.size() == 4
-          && words.get(0) instanceof Json.Text(String of)
-          && words.get(1) instanceof Json.Text(String key)
-          && words.get(2) instanceof Json.Text(String sign)) {
-        return new Condition(of, key, sign, words.get(3));
+      if (json instanceof Json.Array(List<Json> parts)
+          && parts.size() == 4
+          && parts.get(0) instanceof Json.Text(String of)
+          && parts.get(1) instanceof Json.Text(String key)
+          && parts.get(2) instanceof Json.Text(String operator)) {
+        return new Condition(of, key, operator, parts.get(3));
       }
       throw new IllegalArgumentException("invalid condition: " + json);
     }
 
     Json json() {
-      return Json.array(Json.of(of), Json.of(key), Json.of(sign), than);
+      return Json.array(Json.of(of), Json.of(key), Json.of(operator), operand);
     }
   }
 

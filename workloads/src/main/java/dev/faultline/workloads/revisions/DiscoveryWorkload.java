@@ -7,8 +7,8 @@ import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Generators;
+import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.generator.OperationEvent;
-import dev.faultline.workloads.generator.Supply;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -37,32 +37,37 @@ public final class DiscoveryWorkload {
       new WorkloadFactory(
           NAME,
           "Service discovery: instances register with leases, renew them, and leave or die. Checks that live instances are listed and departed ones are not.",
-          List.of(WatchedWorkload.BOOKMARKS),
-          chosen -> withExpiryWait(watched(chosen.of(WatchedWorkload.BOOKMARKS))));
+          List.of(WatchWorkloadTemplate.PROGRESS_REQUESTS),
+          options ->
+              withExpiryWait(createWorkload(options.of(WatchWorkloadTemplate.PROGRESS_REQUESTS))));
 
   private DiscoveryWorkload() {}
 
   /** Returns the workload. It trusts clocks, because lease expiry depends on the leader's clock. */
-  private static StandardWorkload watched(boolean bookmarks) {
-    return new WatchedWorkload(PREFIX, LIST, bookmarks, new Instances(1, new TreeMap<>()))
-        .named(NAME, true, "register", "renew", "leave", "read", "watch");
+  private static StandardWorkload createWorkload(boolean requestsProgress) {
+    return new WatchWorkloadTemplate(
+            PREFIX, LIST, requestsProgress, new Instances(1, new TreeMap<>()))
+        .toWorkload(NAME, true, "register", "renew", "leave", "read", "watch");
   }
 
   private static StandardWorkload withExpiryWait(StandardWorkload workload) {
-    Generator looks = Generators.draw(unused -> LIST).delay(LIST_INTERVAL).timeLimit(EXPIRY_WAIT);
-    return workload.endingWith((nodes, used) -> looks.then(workload.finalPhase(nodes, used)));
+    Generator listings =
+        Generators.draw(unused -> LIST).delay(LIST_INTERVAL).timeLimit(EXPIRY_WAIT);
+    return workload.withFinalPhase(
+        (nodes, usedKeys) -> listings.then(workload.finalPhase(nodes, usedKeys)));
   }
 
   /**
    * Generates the life cycle of instances, which register, renew their leases, and then leave or
    * crash. Each thread runs one instance at a time, and lists all instances between renewals.
    */
-  private record Instances(long next, SortedMap<Integer, Instance> alive) implements Supply {
+  private record Instances(long nextId, SortedMap<Integer, Instance> alive)
+      implements OnDemandGenerator {
 
     /** The number of renewals per TTL. */
-    private static final int RENEWALS = 3;
+    private static final int RENEWALS_PER_TTL = 3;
 
-    private static final int ENDS_ONE_IN = 12;
+    private static final int EXIT_ONE_IN = 12;
 
     /**
      * A registered instance and its lease.
@@ -72,47 +77,48 @@ public final class DiscoveryWorkload {
     record Instance(String name, long lease, long renewedNanos) {}
 
     @Override
-    public Draw draw(Context context, int thread) {
+    public NextOperation draw(Context context, int thread) {
       Instance registered = alive.get(thread);
       if (registered == null) {
-        return new Draw(
-            new RevisionOperation.Register(PREFIX + next, next, TTL_SECONDS),
-            new Instances(next + 1, alive));
+        return new NextOperation(
+            new RevisionOperation.Register(PREFIX + nextId, nextId, TTL_SECONDS),
+            new Instances(nextId + 1, alive));
       }
-      long unheard = context.nowNanos() - registered.renewedNanos();
-      if (unheard < TimeUnit.SECONDS.toNanos(TTL_SECONDS) / RENEWALS) {
-        return new Draw(LIST, this);
+      long sinceRenewalNanos = context.nowNanos() - registered.renewedNanos();
+      if (sinceRenewalNanos < TimeUnit.SECONDS.toNanos(TTL_SECONDS) / RENEWALS_PER_TTL) {
+        return new NextOperation(LIST, this);
       }
-      SortedMap<Integer, Instance> after = new TreeMap<>(alive);
-      if (context.random().nextInt(ENDS_ONE_IN) > 0) {
-        after.put(thread, new Instance(registered.name(), registered.lease(), context.nowNanos()));
-        return new Draw(
+      SortedMap<Integer, Instance> updated = new TreeMap<>(alive);
+      if (context.random().nextInt(EXIT_ONE_IN) > 0) {
+        updated.put(
+            thread, new Instance(registered.name(), registered.lease(), context.nowNanos()));
+        return new NextOperation(
             new RevisionOperation.Renew(registered.name(), registered.lease()),
-            new Instances(next, after));
+            new Instances(nextId, updated));
       }
-      after.remove(thread);
+      updated.remove(thread);
       Operation last =
           context.random().nextBoolean()
               ? new RevisionOperation.Leave(registered.name(), registered.lease())
               : LIST; // The instance crashes: it just stops renewing.
-      return new Draw(last, new Instances(next, after));
+      return new NextOperation(last, new Instances(nextId, updated));
     }
 
     @Override
-    public Generator after(OperationEvent.Completed completed) {
+    public Generator afterCompletion(OperationEvent.Completed completed) {
       Outcome outcome = completed.outcome();
-      SortedMap<Integer, Instance> now = new TreeMap<>(alive);
+      SortedMap<Integer, Instance> updated = new TreeMap<>(alive);
       if (completed.operation() instanceof RevisionOperation.Register instance
           && outcome instanceof Outcome.Ok) {
         long lease = RevisionOperation.metaLong(outcome, RevisionOperation.LEASE);
-        now.put(
+        updated.put(
             completed.thread(), new Instance(instance.instance(), lease, completed.timeNanos()));
       } else if (completed.operation() instanceof RevisionOperation.Renew
           && outcome instanceof Outcome.Fail(var error)
           && error.code().equals("not-found")) {
-        now.remove(completed.thread());
+        updated.remove(completed.thread());
       }
-      return now.equals(alive) ? this : new Instances(next, now);
+      return updated.equals(alive) ? this : new Instances(nextId, updated);
     }
   }
 }

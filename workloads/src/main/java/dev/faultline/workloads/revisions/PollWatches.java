@@ -16,14 +16,14 @@ import java.util.Map;
  * stream broke, and cancels the open ones that are not listed. The result has one {@linkplain
  * RevisionChecker segment} for each watch that has received something since the previous poll.
  *
- * @param shared whether all watches use one stream; otherwise each has its own
+ * @param sharedStream whether all watches use one stream; otherwise each has its own
  * @param reading whether the client reads from its streams, from now until the next poll
  * @param requestsProgress whether to request a progress notification on each stream
  * @param duration how long to wait before collecting the responses
  */
 public record PollWatches(
     List<Watch> watches,
-    boolean shared,
+    boolean sharedStream,
     boolean reading,
     boolean requestsProgress,
     Duration duration)
@@ -33,10 +33,10 @@ public record PollWatches(
    * A watch on all keys with a prefix.
    *
    * @param id identifies the watch among those of its client
-   * @param from the start revision, which is used only if the watch has to be created
-   * @param previous whether to request the keys' previous values
+   * @param startRevision the start revision, which is used only if the watch has to be created
+   * @param includePrevious whether to request the keys' previous values
    */
-  public record Watch(long id, String prefix, long from, boolean previous) {}
+  public record Watch(long id, String prefix, long startRevision, boolean includePrevious) {}
 
   public PollWatches {
     watches = List.copyOf(watches);
@@ -51,7 +51,7 @@ public record PollWatches(
   @Override
   public Json value() {
     Map<String, Json> next = new LinkedHashMap<>();
-    watches.forEach(watch -> next.put(Long.toString(watch.id()), Json.of(watch.from())));
+    watches.forEach(watch -> next.put(Long.toString(watch.id()), Json.of(watch.startRevision())));
     Json.Obj value = new Json.Obj(Map.of("watches", new Json.Obj(next)));
     return reading ? value : value.with("stalled", Json.of(true));
   }

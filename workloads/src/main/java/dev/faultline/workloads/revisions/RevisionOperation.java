@@ -38,25 +38,34 @@ public sealed interface RevisionOperation extends Operation.Other {
    * changes, previous]}. An entry without changes is a progress notification: all events up to its
    * revision have been delivered.
    *
-   * @param from the start revision
-   * @param previous whether to request the keys' previous values
-   * @param events the number of events after which the watch ends
-   * @param patience how long to listen after the node has created the watch
-   * @param bookmark whether to then request a progress notification, and continue until it arrives
+   * @param startRevision the start revision
+   * @param includePrevious whether to request the keys' previous values
+   * @param maxEvents the number of events after which the watch ends
+   * @param listenDuration how long to listen after the node has created the watch
+   * @param requestsProgress whether to then request a progress notification, and continue until it
+   *     arrives
    */
   record Follow(
-      String prefix, long from, boolean previous, int events, Duration patience, boolean bookmark)
+      String prefix,
+      long startRevision,
+      boolean includePrevious,
+      int maxEvents,
+      Duration listenDuration,
+      boolean requestsProgress)
       implements RevisionOperation {
 
     /** The metadata field that holds the reason why a watch ended. */
-    public static final String END = "end";
+    public static final String END_REASON = "end";
 
     /** The end reason for a watch whose start revision, or next revision, has been compacted. */
     public static final String COMPACTED = "compacted";
 
-    /** Returns the revision after the last one in {@code outcome}, but at least {@code from}. */
-    static long next(Outcome outcome, long from) {
-      long next = from;
+    /**
+     * Returns the revision after the last one in {@code outcome}, but at least {@code
+     * startRevision}.
+     */
+    static long nextRevision(Outcome outcome, long startRevision) {
+      long next = startRevision;
       if (outcome instanceof Outcome.Ok(Json.Array(List<Json> parts), var unused)) {
         for (Json part : parts) {
           if (part instanceof Json.Array(List<Json> items)
@@ -69,10 +78,10 @@ public sealed interface RevisionOperation extends Operation.Other {
     }
 
     /** Reports whether the watch ended because the requested revision had been compacted. */
-    static boolean isTooLate(Outcome outcome) {
+    static boolean wasCompacted(Outcome outcome) {
       return outcome instanceof Outcome.Ok ok
           && ok.meta() != null
-          && Json.of(COMPACTED).equals(ok.meta().members().get(END));
+          && Json.of(COMPACTED).equals(ok.meta().members().get(END_REASON));
     }
   }
 
@@ -145,7 +154,7 @@ public sealed interface RevisionOperation extends Operation.Other {
         deletions.keySet().forEach(key -> changes.put(key, Json.NULL));
         yield new Json.Obj(changes);
       }
-      case Follow watch -> Json.of(watch.from());
+      case Follow watch -> Json.of(watch.startRevision());
       case ReadKeys unused -> Json.NULL;
       case ListKeys unused -> Json.NULL;
       case Compact(long revision) -> Json.of(revision);

@@ -2,8 +2,8 @@ package dev.faultline.workloads.revisions;
 
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.generator.OperationEvent;
-import dev.faultline.workloads.generator.Supply;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,33 +24,33 @@ record StreamingClients(
     boolean requestsProgress,
     SortedMap<Integer, StreamingWatcher> watchers,
     Writers writers)
-    implements Supply {
+    implements OnDemandGenerator {
 
   private static final int READS_ONE_IN = 25;
 
   @Override
-  public Draw draw(Context context, int thread) {
-    if (thread >= watcherThreads || writers.latest() == WatchedWorkload.NONE) {
+  public NextOperation draw(Context context, int thread) {
+    if (thread >= watcherThreads || writers.latestRevision() == WatchWorkloadTemplate.NO_REVISION) {
       if (context.random().nextInt(READS_ONE_IN) == 0) {
-        return new Draw(writers.read(), this);
+        return new NextOperation(writers.read(), this);
       }
-      Draw write = writers.draw(context, thread);
-      return new Draw(write.operation(), with(watchers, (Writers) write.rest()));
+      NextOperation write = writers.draw(context, thread);
+      return new NextOperation(write.operation(), with(watchers, (Writers) write.rest()));
     }
     StreamingWatcher watcher =
         watchers
             .getOrDefault(thread, StreamingWatcher.of(styles, prefix))
             .next(writers, context.nowNanos(), context.random());
-    return new Draw(
+    return new NextOperation(
         watcher.poll(requestsProgress, context.nowNanos(), context.random()),
         with(thread, watcher));
   }
 
   @Override
-  public Generator after(OperationEvent.Completed completed) {
+  public Generator afterCompletion(OperationEvent.Completed completed) {
     StreamingWatcher watcher = watchers.get(completed.thread());
     return watcher == null
-        ? with(watchers, writers.after(completed))
+        ? with(watchers, writers.afterCompletion(completed))
         : with(completed.thread(), watcher.after(completed.outcome()));
   }
 
@@ -60,7 +60,9 @@ record StreamingClients(
     return with(changed, writers);
   }
 
-  private StreamingClients with(SortedMap<Integer, StreamingWatcher> others, Writers next) {
-    return new StreamingClients(watcherThreads, styles, prefix, requestsProgress, others, next);
+  private StreamingClients with(
+      SortedMap<Integer, StreamingWatcher> newWatchers, Writers newWriters) {
+    return new StreamingClients(
+        watcherThreads, styles, prefix, requestsProgress, newWatchers, newWriters);
   }
 }

@@ -38,7 +38,7 @@ record StreamingWatcher(
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   /** A distance in revisions that no run covers. */
-  private static final long UNREACHABLE = 1_000_000_000;
+  private static final long FAR_FUTURE_OFFSET = 1_000_000_000;
 
   private enum Role {
     /** Stays open. After a compaction, it continues at the oldest revision that is left. */
@@ -55,24 +55,24 @@ record StreamingWatcher(
    * A watch and what it has received.
    *
    * @param spec has the revision at which the watch would resume
-   * @param compacted the compaction revision with which the server cancelled it, or 0
+   * @param compactRevision the compaction revision with which the server cancelled it, or 0
    */
   private record OpenWatch(
-      Role role, Watch spec, long openedNanos, boolean hasResponse, long compacted) {
+      Role role, Watch spec, long openedNanos, boolean hasResponse, long compactRevision) {
 
     OpenWatch after(WatchSegment segment) {
-      long next = Follow.next(new Outcome.Ok(segment.events(), null), spec.from());
+      long next = Follow.nextRevision(new Outcome.Ok(segment.events(), null), spec.startRevision());
       return new OpenWatch(
           role,
-          new Watch(spec.id(), spec.prefix(), next, spec.previous()),
+          new Watch(spec.id(), spec.prefix(), next, spec.includePrevious()),
           openedNanos,
-          hasResponse || next > spec.from(),
+          hasResponse || next > spec.startRevision(),
           segment.compacted());
     }
 
     /** A stalled client also replaces watches, so that some are created on a full stream. */
     boolean isFinished(long nowNanos, boolean isStalled, RandomGenerator random) {
-      return compacted != 0
+      return compactRevision != 0
           || (role == Role.PAST && isStalled && random.nextInt(REPLACED_ONE_IN) == 0)
           || ((role == Role.PAST || role == Role.NEAR_FUTURE)
               && (hasResponse
@@ -106,7 +106,7 @@ record StreamingWatcher(
   }
 
   /** Returns the state for the next poll: with finished watches replaced, and perhaps stalled. */
-  StreamingWatcher next(Writers store, long nowNanos, RandomGenerator random) {
+  StreamingWatcher next(Writers writers, long nowNanos, RandomGenerator random) {
     List<Role> roles = roles();
     List<OpenWatch> next = new ArrayList<>();
     long id = nextId;
@@ -117,12 +117,14 @@ record StreamingWatcher(
         next.add(watches.get(i));
         continue;
       }
-      long from = start(role, watches.isEmpty() ? 0 : watches.get(i).compacted(), store, random);
-      String watched =
+      long from =
+          startRevision(
+              role, watches.isEmpty() ? 0 : watches.get(i).compactRevision(), writers, random);
+      String watchedPrefix =
           role != Role.FAR_FUTURE && id > 1 && random.nextInt(SINGLE_KEY_ONE_IN) == 0
-              ? store.keys().get(random.nextInt(store.keys().size()))
+              ? writers.keys().get(random.nextInt(writers.keys().size()))
               : prefix;
-      Watch spec = new Watch(id++, watched, Math.max(1, from), random.nextBoolean());
+      Watch spec = new Watch(id++, watchedPrefix, Math.max(1, from), random.nextBoolean());
       next.add(new OpenWatch(role, spec, nowNanos, false, 0));
     }
     boolean stalls =
@@ -139,23 +141,28 @@ record StreamingWatcher(
   /**
    * Returns the start revision of a new watch.
    *
-   * @param compacted the compaction revision that cancelled its predecessor, or 0
+   * @param compactRevision the compaction revision that cancelled its predecessor, or 0
    */
-  private static long start(Role role, long compacted, Writers store, RandomGenerator random) {
-    long oldest = Math.max(compacted, store.compaction().revision());
+  private static long startRevision(
+      Role role, long compactRevision, Writers writers, RandomGenerator random) {
+    long oldest = Math.max(compactRevision, writers.compaction().revision());
     return switch (role) {
-      case LONG_LIVED -> compacted == 0 ? store.latest() + 1 : oldest;
+      case LONG_LIVED -> compactRevision == 0 ? writers.latestRevision() + 1 : oldest;
       case PAST -> {
-        long around = oldest > 0 ? oldest : store.latest() - random.nextInt(WatchedWorkload.KEPT);
+        long baseRevision =
+            oldest > 0
+                ? oldest
+                : writers.latestRevision()
+                    - random.nextInt(WatchWorkloadTemplate.RETAINED_REVISIONS);
         yield switch (random.nextInt(6)) {
-          case 0 -> around - random.nextInt(2, 20);
-          case 1 -> around - 1;
-          case 2 -> around + 1;
-          default -> around;
+          case 0 -> baseRevision - random.nextInt(2, 20);
+          case 1 -> baseRevision - 1;
+          case 2 -> baseRevision + 1;
+          default -> baseRevision;
         };
       }
-      case NEAR_FUTURE -> store.latest() + random.nextInt(2, 101);
-      case FAR_FUTURE -> store.latest() + UNREACHABLE;
+      case NEAR_FUTURE -> writers.latestRevision() + random.nextInt(2, 101);
+      case FAR_FUTURE -> writers.latestRevision() + FAR_FUTURE_OFFSET;
     };
   }
 

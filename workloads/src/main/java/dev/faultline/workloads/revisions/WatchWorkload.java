@@ -8,7 +8,7 @@ import dev.faultline.workloads.WorkloadFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
-import dev.faultline.workloads.generator.Supply;
+import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.revisions.RevisionOperation.Change;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,13 +32,17 @@ public final class WatchWorkload {
       new WorkloadFactory(
           "watch",
           "Write keys and watch them. Checks that watchers receive every change exactly once, atomically and in order.",
-          List.of(Option.KEYS, WatchedWorkload.BOOKMARKS, WatchStyle.OPTION, WatchTraffic.OPTION),
-          chosen ->
+          List.of(
+              Option.KEYS,
+              WatchWorkloadTemplate.PROGRESS_REQUESTS,
+              WatchStyle.OPTION,
+              WatchTraffic.OPTION),
+          options ->
               of(
-                  chosen.of(Option.KEYS),
-                  chosen.of(WatchedWorkload.BOOKMARKS),
-                  chosen.of(WatchStyle.OPTION),
-                  chosen.of(WatchTraffic.OPTION)));
+                  options.of(Option.KEYS),
+                  options.of(WatchWorkloadTemplate.PROGRESS_REQUESTS),
+                  options.of(WatchStyle.OPTION),
+                  options.of(WatchTraffic.OPTION)));
 
   /**
    * The factory of the {@code configuration} workload, in which settings are updated together, and
@@ -52,34 +56,37 @@ public final class WatchWorkload {
       new WorkloadFactory(
           "configuration",
           "Update several keys atomically, and read and watch them. Checks that no client sees a partial update or goes back in time.",
-          List.of(Option.KEYS, WatchedWorkload.BOOKMARKS),
-          chosen -> {
-            List<String> settings = WatchedWorkload.numbered("c", chosen.of(Option.KEYS));
-            return watched(
-                    "c", settings, chosen.of(WatchedWorkload.BOOKMARKS), new Changes(settings, 1))
-                .named("configuration", false, "write", "read", "local-read", "watch");
+          List.of(Option.KEYS, WatchWorkloadTemplate.PROGRESS_REQUESTS),
+          options -> {
+            List<String> settings = WatchWorkloadTemplate.keyNames("c", options.of(Option.KEYS));
+            return template(
+                    "c",
+                    settings,
+                    options.of(WatchWorkloadTemplate.PROGRESS_REQUESTS),
+                    new Changes(settings, 1))
+                .toWorkload("configuration", false, "write", "read", "local-read", "watch");
           });
 
   private WatchWorkload() {}
 
   static Workload of(
-      int number, boolean bookmarks, Set<WatchStyle> styles, Set<WatchTraffic> traffic) {
+      int keyCount, boolean requestsProgress, Set<WatchStyle> styles, Set<WatchTraffic> traffic) {
     if (traffic.contains(WatchTraffic.FREQUENT_COMPACTION)
         && traffic.contains(WatchTraffic.NO_COMPACTION)) {
       throw new IllegalArgumentException(
           "--watch-traffic has both frequent-compaction and no-compaction; remove one of them");
     }
-    List<String> keys = WatchedWorkload.numbered(PREFIX, number);
+    List<String> keys = WatchWorkloadTemplate.keyNames(PREFIX, keyCount);
     RevisionOperation read =
         traffic.contains(WatchTraffic.FRESH_KEYS)
             ? new RevisionOperation.ListKeys(PREFIX)
             : new RevisionOperation.ReadKeys(keys, false);
     Writers writers = Writers.of(keys, traffic, read);
-    StandardWorkload brief =
-        new WatchedWorkload(PREFIX, read, bookmarks, writers)
-            .named("watch", false, "write", "watch", "read", "compact");
-    Set<Class<? extends Operation>> needs = new LinkedHashSet<>(brief.needs());
-    List<String> functions = new ArrayList<>(brief.functions());
+    StandardWorkload base =
+        new WatchWorkloadTemplate(PREFIX, read, requestsProgress, writers)
+            .toWorkload("watch", false, "write", "watch", "read", "compact");
+    Set<Class<? extends Operation>> needs = new LinkedHashSet<>(base.needs());
+    List<String> functions = new ArrayList<>(base.functions());
     if (traffic.contains(WatchTraffic.FRESH_KEYS)) {
       needs.add(RevisionOperation.ListKeys.class);
     }
@@ -91,30 +98,31 @@ public final class WatchWorkload {
       functions.add(RevisionChecker.POLL_WATCHES);
     }
     return new StandardWorkload(
-        brief.name(),
+        base.name(),
         needs,
         functions,
-        brief.model(),
-        brief.trustsClocks(),
+        base.model(),
+        base.trustsClocks(),
         styles.isEmpty()
-            ? brief.main()
+            ? base.mainPhaseFactory()
             : (nodes, concurrency) ->
                 new StreamingClients(
                     // One per node is enough, and leaves more clients to write.
                     Math.min(
-                        WatchedWorkload.watcherThreads(concurrency), Math.max(2, nodes.size())),
+                        WatchWorkloadTemplate.watcherThreads(concurrency),
+                        Math.max(2, nodes.size())),
                     styles,
                     PREFIX,
-                    bookmarks,
+                    requestsProgress,
                     new TreeMap<>(),
                     writers),
-        brief.last());
+        base.finalPhaseFactory());
   }
 
-  private static WatchedWorkload watched(
-      String prefix, List<String> keys, boolean bookmarks, Generator changes) {
-    return new WatchedWorkload(
-        prefix, new RevisionOperation.ReadKeys(keys, false), bookmarks, changes);
+  private static WatchWorkloadTemplate template(
+      String prefix, List<String> keys, boolean requestsProgress, Generator changes) {
+    return new WatchWorkloadTemplate(
+        prefix, new RevisionOperation.ReadKeys(keys, false), requestsProgress, changes);
   }
 
   /**
@@ -122,20 +130,21 @@ public final class WatchWorkload {
    *
    * @param nextValue the next value to write, which is unique to each update
    */
-  private record Changes(List<String> settings, long nextValue) implements Supply {
+  private record Changes(List<String> settings, long nextValue) implements OnDemandGenerator {
 
-    private static final int ONE_IN = 10;
-    private static final int CHANGES = 4;
-    private static final int READS = 3;
+    private static final int TOTAL_WEIGHT = 10;
+    private static final int CHANGE_WEIGHT = 4;
+    private static final int READ_WEIGHT = 3;
 
     @Override
-    public Draw draw(Context context, int thread) {
-      int kind = context.random().nextInt(ONE_IN);
+    public NextOperation draw(Context context, int thread) {
+      int roll = context.random().nextInt(TOTAL_WEIGHT);
       Operation operation =
-          kind < CHANGES
+          roll < CHANGE_WEIGHT
               ? change(context.random())
-              : new RevisionOperation.ReadKeys(settings, kind >= CHANGES + READS);
-      return new Draw(operation, new Changes(settings, kind < CHANGES ? nextValue + 1 : nextValue));
+              : new RevisionOperation.ReadKeys(settings, roll >= CHANGE_WEIGHT + READ_WEIGHT);
+      return new NextOperation(
+          operation, new Changes(settings, roll < CHANGE_WEIGHT ? nextValue + 1 : nextValue));
     }
 
     /**

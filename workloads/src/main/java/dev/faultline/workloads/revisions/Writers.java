@@ -1,13 +1,13 @@
 package dev.faultline.workloads.revisions;
 
-import static dev.faultline.workloads.revisions.WatchedWorkload.KEPT;
-import static dev.faultline.workloads.revisions.WatchedWorkload.NONE;
+import static dev.faultline.workloads.revisions.WatchWorkloadTemplate.NO_REVISION;
+import static dev.faultline.workloads.revisions.WatchWorkloadTemplate.RETAINED_REVISIONS;
 
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.generator.Context;
+import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.generator.OperationEvent;
-import dev.faultline.workloads.generator.Supply;
 import dev.faultline.workloads.revisions.RevisionOperation.Change;
 import dev.faultline.workloads.revisions.RevisionOperation.Compact;
 import java.time.Duration;
@@ -27,25 +27,25 @@ import java.util.random.RandomGenerator;
  *
  * @param read the operation that reads all keys
  * @param nextValue the next value to write, which is unique to each write
- * @param present the mod revision of each key that is believed to exist
- * @param latest the highest revision that a write has returned
- * @param lastDeletion the highest revision that a deletion has returned
+ * @param modRevisions the mod revision of each key that is believed to exist
+ * @param latestRevision the highest revision that a write has returned
+ * @param lastDeletionRevision the highest revision that a deletion has returned
  */
 record Writers(
     List<String> keys,
     Set<WatchTraffic> traffic,
     Operation read,
     long nextValue,
-    SortedMap<String, Long> present,
-    long latest,
-    long lastDeletion,
+    SortedMap<String, Long> modRevisions,
+    long latestRevision,
+    long lastDeletionRevision,
     Compaction compaction)
-    implements Supply {
+    implements OnDemandGenerator {
 
-  private static final int ONE_IN = 10;
-  private static final int DELETIONS = 2;
-  private static final int MANY_DELETIONS = 5;
-  private static final int TOGETHER = 3;
+  private static final int TOTAL_WEIGHT = 10;
+  private static final int DELETE_WEIGHT = 2;
+  private static final int HEAVY_DELETE_WEIGHT = 5;
+  private static final int MULTI_PUT_WEIGHT = 3;
   private static final int COMPACTIONS_ONE_IN = 50;
 
   /** One in this many frequent compactions is followed by a pause of seconds. */
@@ -55,7 +55,7 @@ record Writers(
    * How long writes pause after a compaction at the newest revision, if that is a deletion. The
    * compaction then removes the only record of the store's current revision.
    */
-  private static final Duration QUIET = Duration.ofMillis(60);
+  private static final Duration WRITE_PAUSE = Duration.ofMillis(60);
 
   /** Each is equally likely as the upper limit of a value's padding. */
   private static final List<Integer> MAX_PADDING_BYTES =
@@ -79,86 +79,102 @@ record Writers(
         read,
         1,
         new TreeMap<>(),
-        NONE,
-        NONE,
-        new Compaction(NONE, 0, 0));
+        NO_REVISION,
+        NO_REVISION,
+        new Compaction(NO_REVISION, 0, 0));
   }
 
   @Override
-  public Draw draw(Context context, int thread) {
+  public NextOperation draw(Context context, int thread) {
     RandomGenerator random = context.random();
     if (traffic.contains(WatchTraffic.FREQUENT_COMPACTION)) {
       if (context.nowNanos() < compaction.quietUntilNanos()) {
-        return new Draw(read, this);
+        return new NextOperation(read, this);
       }
-      if (context.nowNanos() >= compaction.nextNanos() && latest > compaction.revision()) {
+      if (context.nowNanos() >= compaction.nextNanos() && latestRevision > compaction.revision()) {
         return compact(frequentCompaction(context.nowNanos(), random));
       }
     } else if (!traffic.contains(WatchTraffic.NO_COMPACTION)
-        && latest > KEPT
+        && latestRevision > RETAINED_REVISIONS
         && random.nextInt(COMPACTIONS_ONE_IN) == 0) {
-      return compact(new Compaction(latest - KEPT, 0, 0));
+      return compact(new Compaction(latestRevision - RETAINED_REVISIONS, 0, 0));
     }
     Change change =
         traffic.contains(WatchTraffic.FRESH_KEYS) ? createOrDelete(random) : change(random);
-    SortedMap<String, Long> left = present;
+    SortedMap<String, Long> remaining = modRevisions;
     if (traffic.contains(WatchTraffic.DELETES) || traffic.contains(WatchTraffic.FRESH_KEYS)) {
-      left = new TreeMap<>(present); // A second deletion of the same version would fail.
-      left.keySet().removeAll(change.deletions().keySet());
+      remaining = new TreeMap<>(modRevisions); // A second deletion of the same version would fail.
+      remaining.keySet().removeAll(change.deletions().keySet());
     }
-    return new Draw(
+    return new NextOperation(
         traffic.contains(WatchTraffic.VARIED_SIZES) ? padded(change, random) : change,
-        new Writers(keys, traffic, read, nextValue + 1, left, latest, lastDeletion, compaction));
+        new Writers(
+            keys,
+            traffic,
+            read,
+            nextValue + 1,
+            remaining,
+            latestRevision,
+            lastDeletionRevision,
+            compaction));
   }
 
-  private Draw compact(Compaction next) {
-    return new Draw(
+  private NextOperation compact(Compaction next) {
+    return new NextOperation(
         new Compact(next.revision()),
-        new Writers(keys, traffic, read, nextValue, present, latest, lastDeletion, next));
+        new Writers(
+            keys,
+            traffic,
+            read,
+            nextValue,
+            modRevisions,
+            latestRevision,
+            lastDeletionRevision,
+            next));
   }
 
   private Compaction frequentCompaction(long nowNanos, RandomGenerator random) {
-    long wanted =
+    long candidate =
         switch (random.nextInt(4)) {
-          case 0 -> lastDeletion;
-          case 1 -> latest - random.nextInt(1, 10);
-          default -> latest;
+          case 0 -> lastDeletionRevision;
+          case 1 -> latestRevision - random.nextInt(1, 10);
+          default -> latestRevision;
         };
-    long revision = wanted > compaction.revision() ? wanted : latest;
+    long revision = candidate > compaction.revision() ? candidate : latestRevision;
     int gapMillis =
         random.nextInt(PAUSES_ONE_IN) == 0 ? random.nextInt(1_000, 4_000) : random.nextInt(80, 300);
-    boolean isQuiet = revision == latest && revision == lastDeletion;
+    boolean isQuiet = revision == latestRevision && revision == lastDeletionRevision;
     return new Compaction(
         revision,
         nowNanos + Duration.ofMillis(gapMillis).toNanos(),
-        isQuiet ? nowNanos + QUIET.toNanos() : 0);
+        isQuiet ? nowNanos + WRITE_PAUSE.toNanos() : 0);
   }
 
   private Change change(RandomGenerator random) {
-    int deletions = traffic.contains(WatchTraffic.DELETES) ? MANY_DELETIONS : DELETIONS;
-    int kind = random.nextInt(ONE_IN);
+    int deleteWeight = traffic.contains(WatchTraffic.DELETES) ? HEAVY_DELETE_WEIGHT : DELETE_WEIGHT;
+    int roll = random.nextInt(TOTAL_WEIGHT);
     Map<String, Long> puts = new LinkedHashMap<>();
-    if (kind < deletions && !present.isEmpty()) {
-      String key = List.copyOf(present.keySet()).get(random.nextInt(present.size()));
+    if (roll < deleteWeight && !modRevisions.isEmpty()) {
+      String key = List.copyOf(modRevisions.keySet()).get(random.nextInt(modRevisions.size()));
       if (random.nextBoolean()) {
         puts.put(keys.get(random.nextInt(keys.size())), nextValue);
         puts.remove(key);
       }
-      return new Change(puts, Map.of(key, present.get(key)));
+      return new Change(puts, Map.of(key, modRevisions.get(key)));
     }
-    int count = kind < deletions + TOGETHER ? 2 + random.nextInt(keys.size()) : 1;
-    List<String> left = new ArrayList<>(keys);
-    while (puts.size() < count && !left.isEmpty()) {
-      puts.put(left.remove(random.nextInt(left.size())), nextValue);
+    int count = roll < deleteWeight + MULTI_PUT_WEIGHT ? 2 + random.nextInt(keys.size()) : 1;
+    List<String> remaining = new ArrayList<>(keys);
+    while (puts.size() < count && !remaining.isEmpty()) {
+      puts.put(remaining.remove(random.nextInt(remaining.size())), nextValue);
     }
     return new Change(puts, Map.of());
   }
 
   /** Keeps about as many keys alive as {@link #keys} has, each named after one of those. */
   private Change createOrDelete(RandomGenerator random) {
-    if (random.nextInt(2 * keys.size()) < present.size()) {
-      String key = List.copyOf(present.keySet()).get(random.nextInt(present.size()));
-      return new Change(Map.of(), Map.of(key, present.get(key)));
+    if (random.nextInt(2 * keys.size()) < modRevisions.size()) {
+      String key = List.copyOf(modRevisions.keySet()).get(random.nextInt(modRevisions.size()));
+      return new Change(Map.of(), Map.of(key, modRevisions.get(key)));
     }
     String key = keys.get(random.nextInt(keys.size())) + "/" + nextValue;
     return new Change(Map.of(key, nextValue), Map.of());
@@ -175,7 +191,7 @@ record Writers(
 
   /** Tracks which keys exist, so that they can be chosen for deletion. */
   @Override
-  public Writers after(OperationEvent.Completed completed) {
+  public Writers afterCompletion(OperationEvent.Completed completed) {
     Operation operation =
         completed.operation() instanceof PaddedChange padded
             ? padded.change()
@@ -184,20 +200,22 @@ record Writers(
       return this;
     }
     Outcome outcome = completed.outcome();
-    SortedMap<String, Long> now = new TreeMap<>(present);
+    SortedMap<String, Long> updated = new TreeMap<>(modRevisions);
     long revision = RevisionOperation.revision(outcome);
-    change.deletions().forEach((key, seen) -> now.remove(key, seen));
+    change.deletions().forEach((key, expectedRevision) -> updated.remove(key, expectedRevision));
     if (outcome instanceof Outcome.Ok) {
-      change.puts().keySet().forEach(key -> now.merge(key, revision, Math::max));
+      change.puts().keySet().forEach(key -> updated.merge(key, revision, Math::max));
     }
     return new Writers(
         keys,
         traffic,
         read,
         nextValue,
-        now,
-        Math.max(latest, revision),
-        change.deletions().isEmpty() ? lastDeletion : Math.max(lastDeletion, revision),
+        updated,
+        Math.max(latestRevision, revision),
+        change.deletions().isEmpty()
+            ? lastDeletionRevision
+            : Math.max(lastDeletionRevision, revision),
         compaction);
   }
 }

@@ -35,7 +35,7 @@ public sealed interface NamedOperation extends Operation.Other {
     @Override
     public Json value() {
       Map<String, Json> values = new LinkedHashMap<>();
-      arguments.forEach((argument, value) -> values.put(argument, plain(value)));
+      arguments.forEach((argument, value) -> values.put(argument, toJsonScalar(value)));
       return new Json.Obj(values);
     }
 
@@ -47,20 +47,20 @@ public sealed interface NamedOperation extends Operation.Other {
 
   /**
    * A query for the rule {@code name}. The rule holds if the result satisfies the condition {@code
-   * wanted}.
+   * condition}.
    *
    * @param role the role whose nodes answer the query; empty for the client's own node
    */
-  record Question(String name, String wanted, String role) implements NamedOperation {
+  record Question(String name, String condition, String role) implements NamedOperation {
 
     /** Creates a query for the client's own node. */
-    public Question(String name, String wanted) {
-      this(name, wanted, "");
+    public Question(String name, String condition) {
+      this(name, condition, "");
     }
 
     /** Returns whether the result must be a list, rather than a single value. */
-    public boolean wantsList() {
-      return Occurrences.parse(wanted).isPresent();
+    public boolean expectsList() {
+      return Occurrences.parse(condition).isPresent();
     }
 
     @Override
@@ -80,7 +80,7 @@ public sealed interface NamedOperation extends Operation.Other {
 
     @Override
     public Json value() {
-      return Json.of(wanted);
+      return Json.of(condition);
     }
 
     @Override
@@ -93,11 +93,13 @@ public sealed interface NamedOperation extends Operation.Other {
    * Converts {@code text} for the history: to a JSON number if it is numeric, and otherwise to a
    * string.
    */
-  static Json plain(String text) {
+  static Json toJsonScalar(String text) {
     try {
-      Json read = JsonReader.parse(text);
-      return read instanceof Json.Int || read instanceof Json.Real || read instanceof Json.Decimal
-          ? read
+      Json parsed = JsonReader.parse(text);
+      return parsed instanceof Json.Int
+              || parsed instanceof Json.Real
+              || parsed instanceof Json.Decimal
+          ? parsed
           : Json.of(text);
     } catch (SyntaxException unused) {
       return Json.of(text);

@@ -9,8 +9,8 @@ import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Generators;
+import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.generator.Step;
-import dev.faultline.workloads.generator.Supply;
 import dev.faultline.workloads.rules.NamedOperation.Change;
 import dev.faultline.workloads.rules.NamedOperation.Question;
 import java.time.Duration;
@@ -34,13 +34,13 @@ import java.util.stream.Stream;
  * @param changes the modifying operations, which are chosen with equal probability
  * @param rules the rules; at least one if there are any changes
  */
-public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Workload {
+public record RulesWorkload(List<ChangeType> changes, List<Rule> rules) implements Workload {
 
   /** The workload's name. It is the default workload for a system whose file defines rules. */
   public static final String NAME = RulesChecker.NAME;
 
   /** A placeholder factory, used until the system file's operations and rules are known. */
-  public static final WorkloadFactory UNSAID =
+  public static final WorkloadFactory PLACEHOLDER_FACTORY =
       new WorkloadFactory(
           NAME,
           "Run the operations that the system file defines. Checks the invariants under its 'rules' key.",
@@ -48,7 +48,7 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
           unused -> new RulesWorkload(List.of(), List.of()));
 
   /** The number of changes per rule query, on average. */
-  private static final int CHANGES_PER_QUESTION = 4;
+  private static final int CHANGES_PER_QUERY = 4;
 
   /** The minimum interval between queries that return a list, which grows throughout a run. */
   private static final Duration LIST_QUERY_GAP = Duration.ofMillis(500);
@@ -70,25 +70,26 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
     Argument UNIQUE = (unused, serial) -> Long.toString(serial);
 
     /** Returns the value for the operation with the unique, positive number {@code serial}. */
-    String draw(RandomGenerator random, long serial);
+    String generate(RandomGenerator random, long serial);
   }
 
   /** A type of modifying operation. Its arguments are generated at random for each invocation. */
-  public record Kind(String name, Map<String, Argument> arguments) {
+  public record ChangeType(String name, Map<String, Argument> arguments) {
 
-    private Change draw(RandomGenerator random, long serial) {
-      Map<String, String> drawn = new LinkedHashMap<>();
-      arguments.forEach((argument, from) -> drawn.put(argument, from.draw(random, serial)));
-      return new Change(name, drawn);
+    private Change generate(RandomGenerator random, long serial) {
+      Map<String, String> values = new LinkedHashMap<>();
+      arguments.forEach(
+          (argument, source) -> values.put(argument, source.generate(random, serial)));
+      return new Change(name, values);
     }
   }
 
   /** Generates operations of one kind. Their serial numbers increase by {@code stride}. */
-  private record Changes(Kind kind, long serial, int stride) implements Supply {
+  private record Changes(ChangeType type, long serial, int stride) implements OnDemandGenerator {
     @Override
-    public Draw draw(Context context, int thread) {
-      return new Draw(
-          kind.draw(context.random(), serial), new Changes(kind, serial + stride, stride));
+    public NextOperation draw(Context context, int thread) {
+      return new NextOperation(
+          type.generate(context.random(), serial), new Changes(type, serial + stride, stride));
     }
   }
 
@@ -96,14 +97,15 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
    * An invariant that is checked with a query.
    *
    * @param condition the condition that every result must satisfy
-   * @param always whether the rule must hold at all times, or only after the system has recovered
-   * @param within how long the recovered system is left idle before the rule's final query
+   * @param holdsAlways whether the rule must hold at all times, or only after the system has
+   *     recovered
+   * @param settleTime how long the recovered system is left idle before the rule's final query
    * @param role the role whose nodes answer the query; empty for those that get the clients
    */
   public record Rule(
-      String name, Condition condition, boolean always, Duration within, String role) {
+      String name, Condition condition, boolean holdsAlways, Duration settleTime, String role) {
 
-    private Question question() {
+    private Question query() {
       return new Question(name, condition.text(), role);
     }
   }
@@ -125,7 +127,8 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
 
   @Override
   public List<String> functions() {
-    return Stream.concat(changes.stream().map(Kind::name), Stream.of(RulesChecker.EXPECT)).toList();
+    return Stream.concat(changes.stream().map(ChangeType::name), Stream.of(RulesChecker.EXPECT))
+        .toList();
   }
 
   @Override
@@ -137,22 +140,22 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
   public Optional<Operation> probe() {
     return rules.stream()
         .filter(rule -> rule.role().isEmpty())
-        .<Operation>map(Rule::question)
+        .<Operation>map(Rule::query)
         .findFirst();
   }
 
   @Override
   public Generator mainPhase(List<String> nodes, int concurrency) {
-    List<Rule> asked = rules.stream().filter(Rule::always).toList();
+    List<Rule> continuousRules = rules.stream().filter(Rule::holdsAlways).toList();
     List<Generator> parts = new ArrayList<>();
     List<Integer> weights = new ArrayList<>();
-    for (Kind change : changes) {
+    for (ChangeType change : changes) {
       parts.add(new Changes(change, parts.size() + 1, changes.size()));
-      weights.add(CHANGES_PER_QUESTION * Math.max(1, asked.size()));
+      weights.add(CHANGES_PER_QUERY * Math.max(1, continuousRules.size()));
     }
-    for (Rule rule : asked) {
-      Generator queries = Generators.draw(unused -> rule.question());
-      parts.add(rule.question().wantsList() ? queries.delay(LIST_QUERY_GAP) : queries);
+    for (Rule rule : continuousRules) {
+      Generator queries = Generators.draw(unused -> rule.query());
+      parts.add(rule.query().expectsList() ? queries.delay(LIST_QUERY_GAP) : queries);
       weights.add(Math.max(1, changes.size()));
     }
     return Generators.mix(
@@ -163,11 +166,11 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
   public Generator finalPhase(List<String> nodes, Collection<String> keys) {
     SortedMap<Duration, List<Question>> byDelay = new TreeMap<>();
     for (Rule rule : rules) {
-      byDelay.computeIfAbsent(rule.within(), unused -> new ArrayList<>()).add(rule.question());
+      byDelay.computeIfAbsent(rule.settleTime(), unused -> new ArrayList<>()).add(rule.query());
     }
     List<Generator> parts = new ArrayList<>();
-    byDelay.forEach((delay, questions) -> {
-      Generator queries = FinalReads.throughEach(nodes.size(), questions);
+    byDelay.forEach((delay, ruleQueries) -> {
+      Generator queries = FinalReads.onEachNode(nodes.size(), ruleQueries);
       parts.add(delay.isZero() ? queries : Generators.sequence(IDLE.timeLimit(delay), queries));
     });
     return parts.size() == 1 ? parts.getFirst() : Generators.any(parts.toArray(Generator[]::new));

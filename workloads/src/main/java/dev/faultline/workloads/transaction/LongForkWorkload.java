@@ -6,7 +6,7 @@ import dev.faultline.workloads.WorkloadFactory;
 import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.generator.Context;
-import dev.faultline.workloads.generator.Supply;
+import dev.faultline.workloads.generator.OnDemandGenerator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,7 +23,7 @@ public final class LongForkWorkload {
 
   private static final String NAME = "long-fork";
 
-  private static final Option<Integer> GROUP =
+  private static final Option<Integer> GROUP_SIZE =
       Option.number(
           "group-size",
           "2",
@@ -37,14 +37,15 @@ public final class LongForkWorkload {
       TransactionWorkload.factories(
           NAME,
           "Write single keys and read groups of keys. Checks that no two reads see two writes in opposite orders.",
-          List.of(GROUP),
-          (chosen, serializableReads) ->
+          List.of(GROUP_SIZE),
+          (options, serializableReads) ->
               new TransactionWorkload(
                   NAME,
                   TransactionWorkload.Kind.WR,
                   serializableReads,
                   ConsistencyModel.SNAPSHOT_ISOLATION,
-                  new Forks(chosen.of(GROUP), serializableReads, 0, new TreeMap<>())));
+                  new LongForkGenerator(
+                      options.of(GROUP_SIZE), serializableReads, 0, new TreeMap<>())));
 
   private LongForkWorkload() {}
 
@@ -55,40 +56,41 @@ public final class LongForkWorkload {
    * time, it reads the group of a key that another thread has just written. Writes that are still
    * propagating are the ones that nodes may see in different orders.
    *
-   * @param group the number of adjacent keys that a read covers
-   * @param written the key that each thread has written and not yet read
+   * @param groupSize the number of adjacent keys that a read covers
+   * @param unreadKeys the key that each thread has written and not yet read
    */
-  record Forks(int group, boolean serializableReads, long nextKey, SortedMap<Integer, Long> written)
-      implements Supply {
+  record LongForkGenerator(
+      int groupSize, boolean serializableReads, long nextKey, SortedMap<Integer, Long> unreadKeys)
+      implements OnDemandGenerator {
 
     @Override
-    public Draw draw(Context context, int thread) {
-      SortedMap<Integer, Long> after = new TreeMap<>(written);
-      Long own = after.remove(thread);
-      if (own != null) {
-        return transact(read(own), nextKey, after);
+    public NextOperation draw(Context context, int thread) {
+      SortedMap<Integer, Long> updated = new TreeMap<>(unreadKeys);
+      Long justWritten = updated.remove(thread);
+      if (justWritten != null) {
+        return transact(readGroup(justWritten), nextKey, updated);
       }
-      if (!written.isEmpty() && context.random().nextBoolean()) {
-        List<Long> others = new ArrayList<>(written.values());
+      if (!unreadKeys.isEmpty() && context.random().nextBoolean()) {
+        List<Long> others = new ArrayList<>(unreadKeys.values());
         long other = others.get(context.random().nextInt(others.size()));
-        return transact(read(other), nextKey, written);
+        return transact(readGroup(other), nextKey, unreadKeys);
       }
-      after.put(thread, nextKey);
+      updated.put(thread, nextKey);
       MicroOperation write = new MicroOperation.Write(name(nextKey), 1);
-      return transact(List.of(write), nextKey + 1, after);
+      return transact(List.of(write), nextKey + 1, updated);
     }
 
-    private Draw transact(
+    private NextOperation transact(
         List<MicroOperation> operations, long next, SortedMap<Integer, Long> unread) {
-      return new Draw(
+      return new NextOperation(
           new Operation.Transaction(operations, serializableReads),
-          new Forks(group, serializableReads, next, unread));
+          new LongForkGenerator(groupSize, serializableReads, next, unread));
     }
 
-    private List<MicroOperation> read(long key) {
-      long first = key - key % group;
+    private List<MicroOperation> readGroup(long key) {
+      long first = key - key % groupSize;
       List<MicroOperation> reads = new ArrayList<>();
-      for (long each = first; each < first + group; each++) {
+      for (long each = first; each < first + groupSize; each++) {
         reads.add(new MicroOperation.Read(name(each)));
       }
       return reads;

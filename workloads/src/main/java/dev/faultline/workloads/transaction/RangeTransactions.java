@@ -5,8 +5,8 @@ import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.RangeTransaction;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.generator.OperationEvent;
-import dev.faultline.workloads.generator.Supply;
 import dev.faultline.workloads.transaction.TransactionWorkload.Transactions;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +24,12 @@ import java.util.stream.LongStream;
  * therefore move on with every other write, and a scan also covers the rows that are inserted next.
  * Deletes follow behind: a row is deleted at most once, after all its writes have completed.
  *
- * @param writing the row of each write that has not completed
+ * @param inFlightRows the row of each write that has not completed
  */
-record RangeTransactions(Transactions registers, Set<Extra> extras, List<String> writing)
-    implements Supply {
+record RangeTransactions(Transactions registers, Set<ExtraStep> extras, List<String> inFlightRows)
+    implements OnDemandGenerator {
   /** The steps that can be added to reads and writes. */
-  enum Extra {
+  enum ExtraStep {
     DELETE,
     SCAN,
     /** Deletes rows that are still being written, so that their keys are used again. */
@@ -38,34 +38,34 @@ record RangeTransactions(Transactions registers, Set<Extra> extras, List<String>
 
   private static final int WRITES_PER_ROW = 2;
   private static final int ROWS_IN_USE = 4;
-  private static final int ROWS_BEHIND = 3;
-  private static final int ROWS_SCANNED = ROWS_BEHIND + ROWS_IN_USE + 1;
+  private static final int RETIRED_ROWS_READ = 3;
+  private static final int ROWS_SCANNED = RETIRED_ROWS_READ + ROWS_IN_USE + 1;
   private static final int DELETE_ONE_IN = 4;
   private static final int PLAIN_READ_ONE_IN = 3;
 
   @Override
-  public Draw draw(Context context, int thread) {
-    Draw plain = registers.draw(context, thread);
+  public NextOperation draw(Context context, int thread) {
+    NextOperation base = registers.draw(context, thread);
     List<RangeTransaction.Step> steps = new ArrayList<>();
-    List<String> pending = new ArrayList<>(writing);
-    for (MicroOperation each : ((Operation.Transaction) plain.operation()).operations()) {
+    List<String> pending = new ArrayList<>(inFlightRows);
+    for (MicroOperation each : ((Operation.Transaction) base.operation()).operations()) {
       steps.add(
           each instanceof MicroOperation.Write write
               ? change(write, pending, context.random())
               : read(each.key(), context.random()));
       writtenRow(steps.getLast()).ifPresent(pending::add);
     }
-    return new Draw(
+    return new NextOperation(
         new RangeTransaction(steps, registers.serializableReads()),
-        new RangeTransactions((Transactions) plain.rest(), extras, List.copyOf(pending)));
+        new RangeTransactions((Transactions) base.rest(), extras, List.copyOf(pending)));
   }
 
   @Override
-  public Generator after(OperationEvent.Completed completed) {
+  public Generator afterCompletion(OperationEvent.Completed completed) {
     if (!(completed.operation() instanceof RangeTransaction transaction)) {
       return this;
     }
-    List<String> pending = new ArrayList<>(writing);
+    List<String> pending = new ArrayList<>(inFlightRows);
     transaction.steps().forEach(step -> writtenRow(step).ifPresent(pending::remove));
     return new RangeTransactions(registers, extras, List.copyOf(pending));
   }
@@ -78,16 +78,16 @@ record RangeTransactions(Transactions registers, Set<Extra> extras, List<String>
 
   private RangeTransaction.Step change(
       MicroOperation.Write write, List<String> pending, RandomGenerator random) {
-    long firstInUse = write.value() / WRITES_PER_ROW + ROWS_BEHIND;
+    long firstInUse = write.value() / WRITES_PER_ROW + RETIRED_ROWS_READ;
     String retired = row(write.key(), firstInUse - 1);
-    if (extras.contains(Extra.DELETE)
+    if (extras.contains(ExtraStep.DELETE)
         && write.value() % WRITES_PER_ROW == 0
         && !pending.contains(retired)
         && random.nextBoolean()) {
       return new RangeTransaction.Delete(retired);
     }
     String row = row(write.key(), firstInUse + random.nextInt(ROWS_IN_USE));
-    return extras.contains(Extra.REINSERT) && random.nextInt(DELETE_ONE_IN) == 0
+    return extras.contains(ExtraStep.REINSERT) && random.nextInt(DELETE_ONE_IN) == 0
         ? new RangeTransaction.Delete(row)
         : new RangeTransaction.Item(new MicroOperation.Write(row, write.value()));
   }
@@ -100,7 +100,7 @@ record RangeTransactions(Transactions registers, Set<Extra> extras, List<String>
                 .findFirst()
                 .orElseGet(() -> random.nextInt(registers.writesPerKey()))
             / WRITES_PER_ROW;
-    if (extras.contains(Extra.SCAN) && random.nextInt(PLAIN_READ_ONE_IN) > 0) {
+    if (extras.contains(ExtraStep.SCAN) && random.nextInt(PLAIN_READ_ONE_IN) > 0) {
       return new RangeTransaction.Scan(
           LongStream.range(first, first + ROWS_SCANNED)
               .mapToObj(number -> row(key, number))
@@ -108,7 +108,7 @@ record RangeTransactions(Transactions registers, Set<Extra> extras, List<String>
           row(key, first + ROWS_SCANNED));
     }
     return new RangeTransaction.Item(
-        new MicroOperation.Read(row(key, first + random.nextInt(ROWS_BEHIND + ROWS_IN_USE))));
+        new MicroOperation.Read(row(key, first + random.nextInt(RETIRED_ROWS_READ + ROWS_IN_USE))));
   }
 
   /** Names a row. Numbers of one width, without punctuation, sort alike in every collation. */

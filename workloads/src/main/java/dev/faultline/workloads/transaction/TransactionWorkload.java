@@ -16,8 +16,8 @@ import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.RangeTransaction;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.generator.OperationEvent;
-import dev.faultline.workloads.generator.Supply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -34,15 +34,15 @@ import java.util.stream.Stream;
 /**
  * A workload of transactions on lists or registers. See the package documentation.
  *
- * @param word the workload's name, without the suffix for serializable reads
+ * @param baseName the workload's name, without the suffix for serializable reads
  * @param serializableReads whether any node may serve reads from its local state
  * @param transactions the generator of the main phase
  */
 public record TransactionWorkload(
-    String word,
+    String baseName,
     Kind kind,
     boolean serializableReads,
-    ConsistencyModel promise,
+    ConsistencyModel consistencyModel,
     Generator transactions)
     implements Workload {
 
@@ -54,7 +54,7 @@ public record TransactionWorkload(
     WR;
 
     /** Returns the checker's name for this kind of transaction. */
-    private String word() {
+    private String label() {
       return name().toLowerCase(Locale.ROOT);
     }
 
@@ -80,7 +80,7 @@ public record TransactionWorkload(
    * The maximum transaction length. By default, etcd accepts at most 128 operations per
    * transaction.
    */
-  private static final Option<Integer> LENGTH =
+  private static final Option<Integer> MAX_LENGTH =
       Option.number(
           "txn-length",
           "4",
@@ -89,22 +89,22 @@ public record TransactionWorkload(
           1,
           64);
 
-  private static final Option<Set<RangeTransactions.Extra>> EXTRAS =
+  private static final Option<Set<RangeTransactions.ExtraStep>> EXTRA_STEPS =
       Option.subset(
           "txn-ops",
-          RangeTransactions.Extra.class,
+          RangeTransactions.ExtraStep.class,
           "none",
           "Operations that transactions use besides reads and writes: any of scan (key ranges), delete, and reinsert (deletes of keys that are written again).",
           "only the wr workloads have deletes and scans");
 
-  private static final Option<ConsistencyModel> PROMISE =
+  private static final Option<ConsistencyModel> CONSISTENCY_MODEL =
       new Option<>(
           "consistency-model",
           "MODEL",
           ConsistencyModel.STRICT_SERIALIZABLE.word(),
           "Consistency model that transactions must satisfy. 'check --help' lists the models.",
           "it applies only to the append and wr workloads",
-          TransactionWorkload::promise,
+          TransactionWorkload::consistencyModel,
           ConsistencyModel::word);
 
   /** The factories of the {@code append} and {@code wr} workloads and their variants. */
@@ -117,33 +117,34 @@ public record TransactionWorkload(
 
   private static List<WorkloadFactory> factories(Kind kind, String write) {
     return factories(
-        kind.word(),
+        kind.label(),
         "Transactions that "
             + write
             + " and read them. Checks for the anomalies that --consistency-model forbids, as Elle does.",
         kind == Kind.WR
-            ? List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, LENGTH, EXTRAS, PROMISE)
-            : List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, LENGTH, PROMISE),
-        (chosen, serializableReads) ->
+            ? List.of(
+                Option.KEYS, Option.OPERATIONS_PER_KEY, MAX_LENGTH, EXTRA_STEPS, CONSISTENCY_MODEL)
+            : List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, MAX_LENGTH, CONSISTENCY_MODEL),
+        (values, serializableReads) ->
             new TransactionWorkload(
-                kind.word(),
+                kind.label(),
                 kind,
                 serializableReads,
-                chosen.of(PROMISE),
-                generator(kind, chosen, serializableReads)));
+                values.of(CONSISTENCY_MODEL),
+                generator(kind, values, serializableReads)));
   }
 
-  private static Generator generator(Kind kind, Option.Values chosen, boolean serializableReads) {
+  private static Generator generator(Kind kind, Option.Values values, boolean serializableReads) {
     Transactions plain =
         Transactions.of(
             kind,
-            chosen.of(Option.KEYS),
-            chosen.of(Option.OPERATIONS_PER_KEY),
-            chosen.of(LENGTH),
+            values.of(Option.KEYS),
+            values.of(Option.OPERATIONS_PER_KEY),
+            values.of(MAX_LENGTH),
             serializableReads);
-    return kind == Kind.APPEND || chosen.of(EXTRAS).isEmpty()
+    return kind == Kind.APPEND || values.of(EXTRA_STEPS).isEmpty()
         ? plain
-        : new RangeTransactions(plain, chosen.of(EXTRAS), List.of());
+        : new RangeTransactions(plain, values.of(EXTRA_STEPS), List.of());
   }
 
   /**
@@ -155,15 +156,15 @@ public record TransactionWorkload(
       List<Option<?>> options,
       BiFunction<Option.Values, Boolean, Workload> constructor) {
     return List.of(
-        new WorkloadFactory(name, description, options, chosen -> constructor.apply(chosen, false)),
+        new WorkloadFactory(name, description, options, values -> constructor.apply(values, false)),
         new WorkloadFactory(
             name + SERIALIZABLE_READS,
             "Like " + name + ", but any node may answer reads from its local state.",
             options,
-            chosen -> constructor.apply(chosen, true)));
+            values -> constructor.apply(values, true)));
   }
 
-  private static ConsistencyModel promise(String name) {
+  private static ConsistencyModel consistencyModel(String name) {
     String all =
         Arrays.stream(ConsistencyModel.values())
             .map(ConsistencyModel::word)
@@ -175,7 +176,7 @@ public record TransactionWorkload(
 
   @Override
   public String name() {
-    return word + (serializableReads ? SERIALIZABLE_READS : "");
+    return baseName + (serializableReads ? SERIALIZABLE_READS : "");
   }
 
   @Override
@@ -187,14 +188,14 @@ public record TransactionWorkload(
 
   @Override
   public String model() {
-    return kind.word();
+    return kind.label();
   }
 
   @Override
   public Checker checker() {
     return new TransactionChecker(
             dev.faultline.checkers.transactions.Workload.named(model()).orElseThrow(),
-            TransactionOptions.of(promise))
+            TransactionOptions.of(consistencyModel))
         .withInitialState(InitialState.EMPTY);
   }
 
@@ -206,10 +207,10 @@ public record TransactionWorkload(
   @Override
   public Generator finalPhase(List<String> nodes, Collection<String> keys) {
     List<MicroOperation> reads = keys.stream().map(kind::read).toList();
-    return FinalReads.throughEach(
+    return FinalReads.onEachNode(
         nodes.size(),
         Lists.partition(reads, KEYS_IN_FINAL_READ).stream()
-            .map(some -> new Operation.Transaction(some, serializableReads))
+            .map(batch -> new Operation.Transaction(batch, serializableReads))
             .toList());
   }
 
@@ -217,29 +218,29 @@ public record TransactionWorkload(
    * Generates transactions forever, on a sliding window of keys.
    *
    * @param writesPerKey the number of writes after which a key is replaced
-   * @param longest the maximum number of micro-operations in a transaction
+   * @param maxLength the maximum number of micro-operations in a transaction
    * @param nextKey the number of the key that enters the window next
    */
   record Transactions(
       Kind kind,
       int writesPerKey,
-      int longest,
+      int maxLength,
       boolean serializableReads,
       List<Key> window,
       long nextKey)
-      implements Supply {
+      implements OnDemandGenerator {
 
     /** One in this many reads revisits a key that has left the window. */
-    private static final int LOOK_BACK_SHARE = 16;
+    private static final int OLD_KEY_READ_ONE_IN = 16;
 
     /**
      * A key in the window.
      *
      * @param writes the number of writes invoked, from which the next value is derived
-     * @param refused the number of those that definitely failed, which do not count against the
-     *     limit
+     * @param failedWrites the number of those that definitely failed, which do not count against
+     *     the limit
      */
-    record Key(long number, long writes, long refused) {
+    record Key(long number, long writes, long failedWrites) {
 
       static Key fresh(long number) {
         return new Key(number, 0, 0);
@@ -255,61 +256,62 @@ public record TransactionWorkload(
     }
 
     static Transactions of(
-        Kind kind, int keys, int writesPerKey, int longest, boolean serializableReads) {
+        Kind kind, int keys, int writesPerKey, int maxLength, boolean serializableReads) {
       List<Key> window = LongStream.range(0, keys).mapToObj(Key::fresh).toList();
-      return new Transactions(kind, writesPerKey, longest, serializableReads, window, keys);
+      return new Transactions(kind, writesPerKey, maxLength, serializableReads, window, keys);
     }
 
     private Transactions with(List<Key> keys, long next) {
-      return new Transactions(kind, writesPerKey, longest, serializableReads, keys, next);
+      return new Transactions(kind, writesPerKey, maxLength, serializableReads, keys, next);
     }
 
     @Override
-    public Draw draw(Context context, int thread) {
+    public NextOperation draw(Context context, int thread) {
       List<Key> keys = new ArrayList<>(window);
-      long fresh = nextKey;
+      long nextKeyNumber = nextKey;
       List<MicroOperation> operations = new ArrayList<>();
-      int count = 1 + context.random().nextInt(longest);
+      int count = 1 + context.random().nextInt(maxLength);
       for (int i = 0; i < count; i++) {
-        int place = place(context.random());
-        Key key = keys.get(place);
+        int index = randomIndex(context.random());
+        Key key = keys.get(index);
         if (context.random().nextBoolean()) {
-          operations.add(kind.read(lookedAt(key, context.random())));
+          operations.add(kind.read(keyToRead(key, context.random())));
           continue;
         }
         operations.add(kind.write(key.name(), key.writes() + 1));
-        Key written = new Key(key.number, key.writes + 1, key.refused);
-        boolean full = written.writes() - written.refused() >= writesPerKey;
-        keys.set(place, full ? Key.fresh(fresh++) : written);
+        Key written = new Key(key.number, key.writes + 1, key.failedWrites);
+        boolean full = written.writes() - written.failedWrites() >= writesPerKey;
+        keys.set(index, full ? Key.fresh(nextKeyNumber++) : written);
       }
-      return new Draw(
-          new Operation.Transaction(operations, serializableReads), with(List.copyOf(keys), fresh));
+      return new NextOperation(
+          new Operation.Transaction(operations, serializableReads),
+          with(List.copyOf(keys), nextKeyNumber));
     }
 
     /**
      * Returns the name of {@code key} or, occasionally, of a retired key, which may have lost data
      * in an outage since.
      */
-    private String lookedAt(Key key, RandomGenerator random) {
+    private String keyToRead(Key key, RandomGenerator random) {
       long oldest = window.stream().mapToLong(Key::number).min().orElse(0);
-      return oldest > 0 && random.nextInt(LOOK_BACK_SHARE) == 0
+      return oldest > 0 && random.nextInt(OLD_KEY_READ_ONE_IN) == 0
           ? Key.nameOf(random.nextLong(oldest))
           : key.name();
     }
 
     @Override
-    public Generator after(OperationEvent.Completed completed) {
+    public Generator afterCompletion(OperationEvent.Completed completed) {
       if (!(completed.outcome() instanceof Outcome.Fail)
           || !(completed.operation() instanceof Operation.Transaction transaction)) {
         return this;
       }
       List<Key> keys = new ArrayList<>();
       for (Key key : window) {
-        long refused =
+        long failedWrites =
             transaction.operations().stream()
-                .filter(one -> !one.isRead() && one.key().equals(key.name()))
+                .filter(step -> !step.isRead() && step.key().equals(key.name()))
                 .count();
-        keys.add(new Key(key.number, key.writes, key.refused + refused));
+        keys.add(new Key(key.number, key.writes, key.failedWrites + failedWrites));
       }
       return keys.equals(window) ? this : with(keys, nextKey);
     }
@@ -318,12 +320,12 @@ public record TransactionWorkload(
      * Returns a random index into the window. Each is half as likely as the previous one, except
      * that the last takes the remainder.
      */
-    private int place(RandomGenerator random) {
-      int place = 0;
-      while (place < window.size() - 1 && random.nextBoolean()) {
-        place++;
+    private int randomIndex(RandomGenerator random) {
+      int index = 0;
+      while (index < window.size() - 1 && random.nextBoolean()) {
+        index++;
       }
-      return place;
+      return index;
     }
   }
 }

@@ -72,7 +72,7 @@ class ErrorTableTest {
   }
 
   static Stream<ErrorTable.Rule> rows() {
-    return ErrorTable.etcd().rows().stream();
+    return ErrorTable.etcd().rules().stream();
   }
 
   @ParameterizedTest
@@ -83,12 +83,12 @@ class ErrorTableTest {
 
     assertThat(error.code()).as("no earlier row shadows this one").isEqualTo(row.code());
     assertThat(error.definite()).isEqualTo(row.definite());
-    assertThat(row.why()).isNotBlank();
+    assertThat(row.reason()).isNotBlank();
   }
 
   @Test
   void unlistedErrorsAreIndefinite() {
-    ErrorTable.Rule last = table.rows().getLast();
+    ErrorTable.Rule last = table.rules().getLast();
 
     assertThat(last.status()).isEqualTo(ErrorTable.ANY);
     assertThat(last.text()).isEmpty();
@@ -108,7 +108,7 @@ class ErrorTableTest {
                 "DATA_LOSS",
                 "ABORTED"));
 
-    assertThat(table.rows())
+    assertThat(table.rules())
         .filteredOn(row -> !row.unsentOnly() && neverDefinite.contains(row.status()))
         .filteredOn(row -> !row.code().equals("not-a-voter")) // etcd refuses before it looks.
         .hasSizeGreaterThanOrEqualTo(neverDefinite.size())

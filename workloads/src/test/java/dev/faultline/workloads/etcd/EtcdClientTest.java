@@ -224,7 +224,8 @@ class EtcdClientTest {
             "peek",
             "k7",
             Json.NULL,
-            unused -> CompletableFuture.completedFuture(EtcdTransport.done(Json.NULL, revision)));
+            unused ->
+                CompletableFuture.completedFuture(EtcdTransport.okAtRevision(Json.NULL, revision)));
     assertThat(hasInversion(WRITE, custom, READ)).isFalse();
   }
 

@@ -43,7 +43,7 @@ class EtcdLocksTest {
           }
         };
     return new EtcdClient(etcd)
-        .invoke(new LockOperation.Resign("e1", new LockOperation.Possession(7, "e1/7", 3, 1)))
+        .invoke(new LockOperation.Resign("e1", new LockOperation.Ownership(7, "e1/7", 3, 1)))
         .toCompletableFuture()
         .join();
   }

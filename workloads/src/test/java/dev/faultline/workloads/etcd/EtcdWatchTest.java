@@ -2,7 +2,7 @@ package dev.faultline.workloads.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.workloads.etcd.EtcdWatch.End;
+import dev.faultline.workloads.etcd.EtcdWatch.EndReason;
 import dev.faultline.workloads.etcd.EtcdWatch.Session;
 import dev.faultline.workloads.revisions.RevisionOperation;
 import io.etcd.jetcd.ByteSequence;
@@ -43,20 +43,20 @@ class EtcdWatchTest {
         new RevisionOperation.Follow("k", 5, false, 2, Duration.ofHours(1), bookmark));
   }
 
-  private CompletableFuture<End> follow(Session session) {
-    return session.follow(new SilentWatch(), new StoreInMemory());
+  private CompletableFuture<EndReason> follow(Session session) {
+    return session.open(new SilentWatch(), new StoreInMemory());
   }
 
   @Test
   void endsAfterEnoughEvents() {
     Session session = session(true);
-    CompletableFuture<End> end = follow(session);
+    CompletableFuture<EndReason> end = follow(session);
     session.onNext(CREATED);
     session.onNext(CHANGE);
     assertThat(end).isNotDone();
     session.onNext(CHANGE);
     session.onNext(BOOKMARK);
-    assertThat(end).isCompletedWithValue(End.ENOUGH);
+    assertThat(end).isCompletedWithValue(EndReason.ENOUGH);
     assertThat(session.responses).containsExactly(CHANGE, CHANGE);
     assertThat(done).as("jetcd would resume it").containsExactly("closed");
   }
@@ -64,40 +64,40 @@ class EtcdWatchTest {
   @Test
   void endsWithTheAnswerHowFarTheNodeHasCome() {
     Session session = session(true);
-    CompletableFuture<End> end = follow(session);
+    CompletableFuture<EndReason> end = follow(session);
     session.onNext(CREATED);
     session.onNext(BOOKMARK); // Nodes say so now and then without being asked.
-    assertThat(session.lookUp()).isTrue();
+    assertThat(session.endListening()).isTrue();
     session.onNext(CHANGE);
     session.onNext(BOOKMARK);
-    assertThat(end).isCompletedWithValue(End.CAUGHT_UP);
+    assertThat(end).isCompletedWithValue(EndReason.CAUGHT_UP);
     assertThat(session.responses).containsExactly(BOOKMARK, CHANGE, BOOKMARK);
   }
 
   @Test
   void endsWithItsTimeIfItAsksNothing() {
     Session session = session(false);
-    CompletableFuture<End> end = follow(session);
+    CompletableFuture<EndReason> end = follow(session);
     session.onNext(CREATED);
-    assertThat(session.lookUp()).isFalse();
-    assertThat(end).isCompletedWithValue(End.OVER);
+    assertThat(session.endListening()).isFalse();
+    assertThat(end).isCompletedWithValue(EndReason.OVER);
   }
 
   @Test
   void keepsTheEventsReceivedBeforeADisconnect() {
     Session session = session(true);
-    CompletableFuture<End> end = follow(session);
+    CompletableFuture<EndReason> end = follow(session);
     session.onNext(CREATED);
     session.onNext(CHANGE);
     session.onError(new TimeoutException());
-    assertThat(end).isCompletedWithValue(End.BROKEN);
+    assertThat(end).isCompletedWithValue(EndReason.BROKEN);
     assertThat(session.responses).containsExactly(CHANGE);
   }
 
   @Test
   void failsIfItNeverBegan() {
     Session session = session(true);
-    CompletableFuture<End> end = follow(session);
+    CompletableFuture<EndReason> end = follow(session);
     session.onError(new TimeoutException());
     assertThat(end).isCompletedExceptionally();
   }

@@ -76,7 +76,7 @@ class OpenWatchesTest {
             "[{\"id\":1,\"prefix\":\"w\",\"start\":10,\"createdAt\":9,\"events\":[[12,{\"w0\":5}]]}]");
     receivePut(70, 21);
     receivePut(71, 21);
-    assertThat(segments(1, 2)).extracting(WatchSegment::from).containsExactly(13L, 20L);
+    assertThat(segments(1, 2)).extracting(WatchSegment::firstRevision).containsExactly(13L, 20L);
     assertThat(channels).hasSize(1);
   }
 
@@ -155,7 +155,7 @@ class OpenWatchesTest {
     }
 
     @Override
-    public void later(Duration delay, Runnable task) {
+    public void schedule(Duration delay, Runnable task) {
       task.run();
     }
 

@@ -103,7 +103,7 @@ abstract class ClientContract {
               invoke(client, new PollWatches(List.of(watch), true, reading, false, SHORT));
           for (Json stored : Members.elements(((Outcome.Ok) outcome).value())) {
             WatchSegment segment = WatchSegment.of(stored);
-            assertThat(segment.from()).isEqualTo(next.get());
+            assertThat(segment.firstRevision()).isEqualTo(next.get());
             next.addAndGet(Members.elements(segment.events()).size());
           }
           return next.get() - 1;

@@ -58,12 +58,12 @@ class OneAttemptInterceptorTest {
   void jetcdsOwnFurtherAttemptSendsNothingAndTheFirstOneCounts() {
     server.answers(REFUSAL);
 
-    CompletableFuture<GetResponse> read = attempt.makeWith(this::read);
+    CompletableFuture<GetResponse> read = attempt.run(this::read);
 
     assertThat(end(read)).isEqualTo(OneAttemptInterceptor.VETOED.getCode());
     assertThat(calls).as("calls that jetcd made").hasValue(2);
     assertThat(server.received()).as("attempts on the wire").hasSize(1);
-    assertThat(attempt.end())
+    assertThat(attempt.finalStatus())
         .returns(REFUSAL.getCode(), Status::getCode)
         .returns(REFUSAL.getDescription(), Status::getDescription);
     assertThat(attempt.sent()).isTrue();
@@ -72,14 +72,14 @@ class OneAttemptInterceptorTest {
   @Tag("nightly")
   @Test
   void aSecondCallInOneAttemptSendsNothing() {
-    assertThat(end(attempt.makeWith(this::read))).isEqualTo(Status.Code.OK);
-    assertThat(end(attempt.makeWith(this::read))).isEqualTo(OneAttemptInterceptor.VETOED.getCode());
+    assertThat(end(attempt.run(this::read))).isEqualTo(Status.Code.OK);
+    assertThat(end(attempt.run(this::read))).isEqualTo(OneAttemptInterceptor.VETOED.getCode());
     assertThat(server.received()).hasSize(1);
   }
 
   @Test
   void aLeaseIsRenewedOnceThoughJetcdAsksTwice() {
-    var renewal = attempt.makeWith(() -> client.getLeaseClient().keepAliveOnce(60));
+    var renewal = attempt.run(() -> client.getLeaseClient().keepAliveOnce(60));
 
     assertThat(renewal.join().getTTL()).isEqualTo(60);
     await().until(() -> server.received().contains("end"));
@@ -97,8 +97,8 @@ class OneAttemptInterceptorTest {
   void anAttemptWhoseTimeIsUpSendsNothing() {
     Attempt late = new Attempt(Deadline.after(-1, TimeUnit.SECONDS));
 
-    assertThat(end(late.makeWith(this::read))).isEqualTo(OneAttemptInterceptor.VETOED.getCode());
-    assertThat(late.end()).returns(Status.Code.DEADLINE_EXCEEDED, Status::getCode);
+    assertThat(end(late.run(this::read))).isEqualTo(OneAttemptInterceptor.VETOED.getCode());
+    assertThat(late.finalStatus()).returns(Status.Code.DEADLINE_EXCEEDED, Status::getCode);
     assertThat(late.sent()).isFalse();
     assertThat(server.received()).isEmpty();
   }

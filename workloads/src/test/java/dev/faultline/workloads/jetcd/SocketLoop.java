@@ -27,7 +27,7 @@ final class SocketLoop implements ClientLoop, AutoCloseable {
   final EventLoop thread = loops.next();
 
   @Override
-  public Wire dial(InetSocketAddress server, Listener listener) {
+  public ClientSocket dial(InetSocketAddress server, Listener listener) {
     Connection connection = new Connection(listener);
     connection.channel =
         new Bootstrap()
@@ -45,7 +45,7 @@ final class SocketLoop implements ClientLoop, AutoCloseable {
   }
 
   @Override
-  public Runnable after(Duration delay, Runnable task) {
+  public Runnable schedule(Duration delay, Runnable task) {
     var timer = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     return () -> timer.cancel(false);
   }
@@ -56,7 +56,7 @@ final class SocketLoop implements ClientLoop, AutoCloseable {
   }
 
   private static final class Connection extends SimpleChannelInboundHandler<ByteBuf>
-      implements Wire {
+      implements ClientSocket {
 
     private final Listener listener;
     private @Nullable Channel channel;
@@ -91,7 +91,7 @@ final class SocketLoop implements ClientLoop, AutoCloseable {
     void tellEnd(String why) {
       if (!isOver) {
         isOver = true;
-        listener.broken(why);
+        listener.connectionFailed(why);
       }
     }
 

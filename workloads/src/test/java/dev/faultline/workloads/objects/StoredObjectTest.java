@@ -62,8 +62,11 @@ class StoredObjectTest {
   @ValueSource(strings = {"set", "counter"})
   void aReadReturnsNonNumericContents(String word) {
     StoredObject object =
-        StoredObjects.ALL.stream().filter(one -> one.word().equals(word)).findFirst().orElseThrow();
-    Effect read = object.lastLook().apply(NAME).getFirst().on(Map.of(NAME, "\0\0"));
+        StoredObjects.ALL.stream()
+            .filter(one -> one.workloadName().equals(word))
+            .findFirst()
+            .orElseThrow();
+    Effect read = object.finalReads().apply(NAME).getFirst().on(Map.of(NAME, "\0\0"));
     Json text = Json.of("\0\0");
     assertThat(read).isEqualTo(new Effect.Seen(word.equals("set") ? Json.array(text) : text));
   }
@@ -78,8 +81,8 @@ class StoredObjectTest {
     Map<String, String> store = new HashMap<>();
     HistoryBuilder history = new HistoryBuilder();
     for (int round = 0; round < 100; round++) {
-      StoredOperation slow = object.operations().draw(NAME, 2L * round + 1, random);
-      StoredOperation quick = object.operations().draw(NAME, 2L * round + 2, random);
+      StoredOperation slow = object.operations().create(NAME, 2L * round + 1, random);
+      StoredOperation quick = object.operations().create(NAME, 2L * round + 2, random);
       Event slowly = invoke(history, 0, slow);
       Event quickly = invoke(history, 1, quick);
       Map<String, String> old = held(store, slow);

@@ -45,7 +45,8 @@ class WatchWorkloadTest {
           case PollWatches poll -> new Outcome.Ok(oneEventEach(poll), null);
           case Follow watch ->
               new Outcome.Ok(
-                  Json.array(Json.array(Json.of(watch.from()), new Json.Obj(Map.of()))), null);
+                  Json.array(Json.array(Json.of(watch.startRevision()), new Json.Obj(Map.of()))),
+                  null);
           case Operation read when read.f().equals("read") ->
               new Outcome.Ok(new Json.Obj(Map.of()), meta(revision));
           default -> new Outcome.Ok(invocation.operation().value(), null);
@@ -56,10 +57,12 @@ class WatchWorkloadTest {
   private Json oneEventEach(PollWatches poll) {
     return new Json.Array(
         poll.watches().stream()
-            .filter(watch -> poll.reading() && watch.from() <= revision)
+            .filter(watch -> poll.reading() && watch.startRevision() <= revision)
             .map(watch -> {
-              Json events = Json.array(Json.array(Json.of(watch.from()), new Json.Obj(Map.of())));
-              return new WatchSegment(watch.id(), "w", watch.from(), 1, 0, 0, events, 0).json();
+              Json events =
+                  Json.array(Json.array(Json.of(watch.startRevision()), new Json.Obj(Map.of())));
+              return new WatchSegment(watch.id(), "w", watch.startRevision(), 1, 0, 0, events, 0)
+                  .json();
             })
             .toList());
   }
@@ -94,8 +97,8 @@ class WatchWorkloadTest {
       } else if (each.operation() instanceof Follow watch) {
         assertThat(next).containsKey(thread);
         watches++;
-        resumed += Long.valueOf(watch.from()).equals(next.get(thread)) ? 1 : 0;
-        next.merge(thread, Follow.next(each.outcome(), watch.from()), Math::max);
+        resumed += Long.valueOf(watch.startRevision()).equals(next.get(thread)) ? 1 : 0;
+        next.merge(thread, Follow.nextRevision(each.outcome(), watch.startRevision()), Math::max);
       }
     }
     assertThat(watches).isGreaterThan(1_000);
@@ -123,7 +126,7 @@ class WatchWorkloadTest {
             .keySet()
             .forEach(key -> set.put(key, RevisionOperation.revision(each.outcome())));
       } else if (each.operation().value() instanceof Json.Int(long compacted)) {
-        assertThat(compacted).isLessThan(revision - WatchedWorkload.KEPT + 1);
+        assertThat(compacted).isLessThan(revision - WatchWorkloadTemplate.RETAINED_REVISIONS + 1);
         compactions++;
       }
     }
@@ -145,7 +148,8 @@ class WatchWorkloadTest {
     assertThat(performed)
         .extracting(Performed::operation)
         .filteredOn(Follow.class::isInstance)
-        .allMatch(watch -> ((Follow) watch).from() == 4_000 - WatchedWorkload.KEPT);
+        .allMatch(watch ->
+            ((Follow) watch).startRevision() == 4_000 - WatchWorkloadTemplate.RETAINED_REVISIONS);
   }
 
   private static <T> List<T> operations(List<Performed> performed, Class<T> type) {
@@ -166,8 +170,8 @@ class WatchWorkloadTest {
     assertThat(polls).hasSizeGreaterThan(100).allMatch(PollWatches::reading);
     assertThat(polls.stream().flatMap(poll -> poll.watches().stream()).map(PollWatches.Watch::id))
         .containsOnly(1L);
-    assertThat(polls.getLast().watches().getFirst().from())
-        .isGreaterThan(polls.getFirst().watches().getFirst().from() + polls.size() / 2);
+    assertThat(polls.getLast().watches().getFirst().startRevision())
+        .isGreaterThan(polls.getFirst().watches().getFirst().startRevision() + polls.size() / 2);
   }
 
   @Test
@@ -177,7 +181,7 @@ class WatchWorkloadTest {
     List<Long> starts =
         polls.stream()
             .flatMap(poll -> poll.watches().stream())
-            .map(PollWatches.Watch::from)
+            .map(PollWatches.Watch::startRevision)
             .distinct()
             .toList();
     assertThat(operations(performed, RevisionOperation.Compact.class))
@@ -185,7 +189,7 @@ class WatchWorkloadTest {
         .hasSizeGreaterThan(5);
     assertThat(starts).anyMatch(start -> start > revision);
     assertThat(polls)
-        .allMatch(PollWatches::shared)
+        .allMatch(PollWatches::sharedStream)
         .extracting(PollWatches::reading)
         .contains(true, false);
   }

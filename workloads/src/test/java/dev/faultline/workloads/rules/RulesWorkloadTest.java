@@ -7,7 +7,7 @@ import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.GeneratorSimulation;
 import dev.faultline.workloads.generator.GeneratorSimulation.Performed;
 import dev.faultline.workloads.rules.RulesWorkload.Argument;
-import dev.faultline.workloads.rules.RulesWorkload.Kind;
+import dev.faultline.workloads.rules.RulesWorkload.ChangeType;
 import dev.faultline.workloads.rules.RulesWorkload.Rule;
 import java.time.Duration;
 import java.util.List;
@@ -22,8 +22,8 @@ class RulesWorkloadTest {
   private final RulesWorkload workload =
       new RulesWorkload(
           List.of(
-              new Kind("order", Map.of("id", Argument.UNIQUE)),
-              new Kind("refund", Map.of("id", Argument.UNIQUE))),
+              new ChangeType("order", Map.of("id", Argument.UNIQUE)),
+              new ChangeType("refund", Map.of("id", Argument.UNIQUE))),
           List.of(
               new Rule("late", ONCE, false, Duration.ofSeconds(7), "db"),
               new Rule("stored", ONCE, true, Duration.ZERO, "")));

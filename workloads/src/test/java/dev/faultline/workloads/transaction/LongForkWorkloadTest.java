@@ -23,7 +23,9 @@ class LongForkWorkloadTest {
     return new GeneratorSimulation(
             6, new SplittableRandom(3), GeneratorSimulation.answeringAfter(1_000_000))
         .run(
-            new LongForkWorkload.Forks(GROUP, false, 0, new TreeMap<>()).stagger(1_000).limit(600));
+            new LongForkWorkload.LongForkGenerator(GROUP, false, 0, new TreeMap<>())
+                .stagger(1_000)
+                .limit(600));
   }
 
   @Test

@@ -69,7 +69,7 @@ class TransactionWorkloadTest {
     Generator generator =
         new RangeTransactions(
             TransactionWorkload.Transactions.of(Kind.WR, 2, 200, 4, false),
-            EnumSet.of(RangeTransactions.Extra.DELETE, RangeTransactions.Extra.SCAN),
+            EnumSet.of(RangeTransactions.ExtraStep.DELETE, RangeTransactions.ExtraStep.SCAN),
             List.of());
     Context context = Contexts.idle(4, new SplittableRandom(5));
     List<String> deleted = new ArrayList<>();

@@ -9,7 +9,7 @@ import dev.faultline.checkers.linearizability.operations.KeyHistory;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import dev.faultline.checkers.linearizability.search.Search;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -53,7 +53,7 @@ public class RegisterBenchmark {
 
   /** Makes a history that is linearizable. */
   @Setup(Level.Trial)
-  public void prepare() throws UnsuitableCallException {
+  public void prepare() throws UnsupportedCallException {
     history = new RandomHistories(new Random(1), 5, values, 0, 0.001, false).next(OPERATIONS);
     invocations =
         IntStream.range(0, history.size())
@@ -65,7 +65,7 @@ public class RegisterBenchmark {
   /** Makes columns of the history. */
   @Benchmark
   @OperationsPerInvocation(OPERATIONS)
-  public Operations encode() throws UnsuitableCallException {
+  public Operations encode() throws UnsupportedCallException {
     return new KeyHistory(history, model, invocations).encode(Limits.NONE);
   }
 

@@ -2,22 +2,22 @@ package dev.faultline.checkers.linearizability.evidence;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Witness;
+import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.linearizability.objects.RegisterAnomalies;
 import dev.faultline.checkers.linearizability.objects.UnorderedQueue;
 import dev.faultline.checkers.linearizability.operations.KeyHistory;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm.Contradiction;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.OperationFormatter;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.operations.RegisterSpace;
 import dev.faultline.checkers.linearizability.operations.Violation;
 import dev.faultline.checkers.linearizability.operations.Violation.Explanation;
-import dev.faultline.checkers.linearizability.operations.Wording;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class KeyEvidence {
   private static final Duration GRACE = Duration.ofMillis(50);
 
   /** The approximate memory of an {@code Operation} object, including its call and values. */
-  private static final long BYTES_AN_OBJECT = 200;
+  private static final long BYTES_PER_OPERATION = 200;
 
   /** The maximum number of operations in a finding. Larger evidence is too long to be useful. */
   private static final int MAX_OPERATIONS = 1_000;
@@ -65,28 +65,31 @@ public final class KeyEvidence {
    * fails; it then names only that operation.
    */
   public Finding ofViolation(
-      Operations operations, int completion, Limits limits, BiConsumer<Integer, Long> shrunk) {
+      Operations operations, int completion, Limits limits, BiConsumer<Integer, Long> onShrunk) {
     long deadlineNanos =
         Math.min(
             limits.clock().getAsLong() + SHRINK_TIME.toNanos(),
             limits.deadlineNanos() + GRACE.toNanos());
     Limits keyLimits = new Limits(deadlineNanos, limits.memoryBytes(), limits.clock());
     try {
-      return explain(operations, completion, keyLimits, shrunk);
+      return explain(operations, completion, keyLimits, onShrunk);
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
-      return unexplained(completion, e);
+      return fallbackFinding(completion, e);
     }
   }
 
   /** Returns a finding that needs neither the model nor the operation's values. */
-  private Finding unexplained(int completion, Throwable failure) {
+  private Finding fallbackFinding(int completion, Throwable failure) {
     History history = key.history();
-    Witness witness = new Witness(history);
+    FindingFactory findingFactory = new FindingFactory(history);
     int invocation = history.counterpart(completion);
     String sentence =
         "the %s of %s at %s is impossible; the explanation failed with %s"
             .formatted(
-                history.f(invocation), witness.client(invocation), witness.at(invocation), failure);
+                history.f(invocation),
+                findingFactory.client(invocation),
+                findingFactory.timeOf(invocation),
+                failure);
     return new Finding(
             Finding.Severity.VIOLATION,
             ObjectAnomaly.NO_ORDER,
@@ -98,21 +101,21 @@ public final class KeyEvidence {
   }
 
   private Finding explain(
-      Operations operations, int completion, Limits keyLimits, BiConsumer<Integer, Long> shrunk) {
+      Operations operations, int completion, Limits keyLimits, BiConsumer<Integer, Long> onShrunk) {
     try {
       if (!keyLimits.isTimeUp()
-          && key.invocations().length * BYTES_AN_OBJECT <= keyLimits.memoryBytes()) {
-        Finding finding = shrunk(operations.within(keyLimits), completion, shrunk);
+          && key.invocations().length * BYTES_PER_OPERATION <= keyLimits.memoryBytes()) {
+        Finding finding = shrinkAndExplain(operations.withLimits(keyLimits), completion, onShrunk);
         if (finding.events().size() <= 2 * MAX_OPERATIONS) {
           return finding;
         }
       }
-    } catch (BudgetSpentException | OutOfMemoryError unused) {
+    } catch (BudgetExceededException | OutOfMemoryError unused) {
       // Fall back to reporting only the operation that cannot be linearized.
     }
     Operation blocked = key.operation(key.history().counterpart(completion));
     String sentence =
-        wording(operations).didAt(blocked)
+        formatter(operations).describe(blocked)
             + ", which is impossible; give the check more time or memory to see why";
     return finding(
         List.of(blocked),
@@ -121,59 +124,66 @@ public final class KeyEvidence {
         operations.space() instanceof RegisterSpace);
   }
 
-  private Finding shrunk(
+  private Finding shrinkAndExplain(
       Operations operations, int completion, BiConsumer<Integer, Long> onShrunk) {
-    Shrinker.Shrunk shrunk = Shrinker.shrink(operations, completion);
-    onShrunk.accept(shrunk.kept().size(), shrunk.states());
-    List<Operation> kept = objects(shrunk.kept());
-    Operation blocked = kept.get(shrunk.kept().completedBy(completion));
-    Wording wording = wording(operations);
-    Violation violation = new Violation(kept, blocked, key.all(operations.limits()), wording);
+    Shrinker.Result shrunk = Shrinker.shrink(operations, completion);
+    onShrunk.accept(shrunk.retained().size(), shrunk.states());
+    List<Operation> counterexample = decode(shrunk.retained());
+    Operation blocked = counterexample.get(shrunk.retained().completedBy(completion));
+    OperationFormatter formatter = formatter(operations);
+    Violation violation =
+        new Violation(counterexample, blocked, key.all(operations.limits()), formatter);
     boolean isRegister = operations.space() instanceof RegisterSpace;
-    Optional<Explanation> named =
+    Optional<Explanation> specific =
         isRegister
             ? RegisterAnomalies.find(key.model(), violation)
             : shrunk.conclusion() instanceof Contradiction contradiction
-                ? contradiction.words().apply(violation)
+                ? contradiction.explainer().apply(violation)
                 : Optional.empty();
     Explanation explanation =
-        named
+        specific
             .or(() ->
-                key.model() instanceof ObjectAlgorithm object
-                    ? object.explain(violation)
+                key.model() instanceof ObjectAlgorithm algorithm
+                    ? algorithm.explain(violation)
                     : Optional.empty())
             .orElseGet(() -> {
-              boolean refuses = isRegister && blocked.access(key.model()).refutes() != null;
+              boolean isRefusal = isRegister && blocked.access(key.model()).refutes() != null;
               return new Explanation(
-                  refuses ? ObjectAnomaly.FALSE_REFUSAL : ObjectAnomaly.NO_ORDER,
-                  wording.unexplained(blocked, kept),
+                  isRefusal ? ObjectAnomaly.FALSE_REFUSAL : ObjectAnomaly.NO_ORDER,
+                  formatter.describeImpossible(blocked, counterexample),
                   List.of());
             });
-    return finding(kept, blocked, explanation, isRegister);
+    return finding(counterexample, blocked, explanation, isRegister);
   }
 
-  private List<Operation> objects(Operations kept) {
-    return IntStream.range(0, kept.size())
+  private List<Operation> decode(Operations counterexample) {
+    return IntStream.range(0, counterexample.size())
         .mapToObj(i -> {
-          Operation whole = key.operation(kept.invocation(i));
-          return kept.isIndeterminate(i) ? whole.unanswered() : whole;
+          Operation recorded = key.operation(counterexample.invocation(i));
+          return counterexample.isIndeterminate(i) ? recorded.asIndeterminate() : recorded;
         })
         .toList();
   }
 
-  private Wording wording(Operations operations) {
-    return new Wording(key.history(), key.model(), operations.space() instanceof RegisterSpace);
+  private OperationFormatter formatter(Operations operations) {
+    return new OperationFormatter(
+        key.history(), key.model(), operations.space() instanceof RegisterSpace);
   }
 
   /**
-   * Builds the finding from the {@code kept} operations and those that the explanation adds.
+   * Builds the finding from the {@code counterexample} operations and those that the explanation
+   * adds.
    *
    * @param namesKey whether the sentence already names the key, as those about registers do
    */
   private Finding finding(
-      List<Operation> kept, Operation blocked, Explanation explanation, boolean namesKey) {
+      List<Operation> counterexample,
+      Operation blocked,
+      Explanation explanation,
+      boolean namesKey) {
     List<Operation> evidence =
-        Stream.concat(kept.stream(), explanation.further().stream()).toList();
+        Stream.concat(counterexample.stream(), explanation.additionalOperations().stream())
+            .toList();
     History history = key.history();
     String name = history.key(key.invocations()[0]);
     TreeSet<Integer> events = new TreeSet<>();
@@ -193,7 +203,7 @@ public final class KeyEvidence {
             Finding.Severity.VIOLATION, kind, claim, name, List.copyOf(events), List.of())
         .with(
             About.NOTHING.withFormerly(
-                explanation.formerly() == kind ? "" : explanation.formerly().word()))
+                explanation.legacyKind() == kind ? "" : explanation.legacyKind().word()))
         .withImpossibleEvent(history.place(Math.max(impossible, history.counterpart(impossible))));
   }
 
@@ -202,7 +212,7 @@ public final class KeyEvidence {
    */
   public long redeliveries(Limits limits) {
     return key.model() instanceof UnorderedQueue queue && queue.redelivers()
-        ? UnorderedQueue.redeliveries(possible(limits))
+        ? UnorderedQueue.redeliveries(nonFailed(limits))
         : 0;
   }
 
@@ -216,12 +226,13 @@ public final class KeyEvidence {
             && Arrays.stream(key.invocations())
                 .anyMatch(invocation -> UnorderedQueue.isDrain(key.history().f(invocation)));
     return isDrained
-        ? UnorderedQueue.loss(possible(limits), new Wording(key.history(), key.model(), false))
-            .map(lost -> finding(List.of(), lost.further().getLast(), lost, false))
+        ? UnorderedQueue.findLoss(
+                nonFailed(limits), new OperationFormatter(key.history(), key.model(), false))
+            .map(lost -> finding(List.of(), lost.additionalOperations().getLast(), lost, false))
         : Optional.empty();
   }
 
-  private List<Operation> possible(Limits limits) {
+  private List<Operation> nonFailed(Limits limits) {
     return key.all(limits).stream().filter(operation -> !operation.isFailed()).toList();
   }
 }

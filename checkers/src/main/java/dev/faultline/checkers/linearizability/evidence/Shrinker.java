@@ -1,7 +1,7 @@
 package dev.faultline.checkers.linearizability.evidence;
 
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.operations.ModelSpace;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm.Conclusion;
@@ -21,15 +21,15 @@ import java.util.stream.IntStream;
  * Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
  *
  * <p>Not every non-linearizable subset is evidence: removing a write makes any read of its value
- * illegal. A removal is therefore tried only if {@link Removal} allows it, that is, if every
- * linearization of all operations would remain valid without the removed ones. The remaining
+ * illegal. A removal is therefore tried only if {@link RemovalAnalysis} allows it, that is, if
+ * every linearization of all operations would remain valid without the removed ones. The remaining
  * operations then refute the whole history.
  */
 final class Shrinker {
 
   private final Operations window;
   private final int blocked;
-  private final Removal removal;
+  private final RemovalAnalysis removal;
 
   /**
    * The operations removed so far. Invariant: they can be removed together, and the rest is not
@@ -46,7 +46,7 @@ final class Shrinker {
   private Shrinker(Operations window, int blocked) {
     this.window = window;
     this.blocked = blocked;
-    removal = new Removal(window);
+    removal = new RemovalAnalysis(window);
   }
 
   /**
@@ -56,18 +56,18 @@ final class Shrinker {
    * @param conclusion the result of the model's specialized algorithm for these operations, if it
    *     has one
    */
-  record Shrunk(Operations kept, long states, Conclusion conclusion) {}
+  record Result(Operations retained, long states, Conclusion conclusion) {}
 
   /**
    * Minimizes the non-linearizable {@code operations} as far as their limits allow. {@code
    * completion} is the completion event of the first operation that cannot be linearized.
    */
-  static Shrunk shrink(Operations operations, int completion) {
+  static Result shrink(Operations operations, int completion) {
     // Later events are not needed for the refutation.
-    Operations known = operations.knownAt(completion);
-    int blocked = known.completedBy(completion);
-    Conclusion conclusion = conclusion(known);
-    int[] few =
+    Operations prefix = operations.prefixUpTo(completion);
+    int blocked = prefix.completedBy(completion);
+    Conclusion conclusion = conclusion(prefix);
+    int[] witness =
         conclusion instanceof Contradiction contradiction
             // The blocked operation may not be in the witness: it may only have ruled out the last
             // explanation for it.
@@ -75,23 +75,23 @@ final class Shrinker {
                 .sorted()
                 .distinct()
                 .toArray()
-            : onUniqueValue(known, blocked);
-    if (few.length > 0) {
-      return new Shrunk(known.only(few), 0, conclusion);
+            : uniqueValueWitness(prefix, blocked);
+    if (witness.length > 0) {
+      return new Result(prefix.subset(witness), 0, conclusion);
     }
-    Shrinker first = new Shrinker(relaxed(known, known.call(blocked)), blocked);
-    if (first.leavesOutAllButLatest() || first.isBlocked(new BitSet())) {
-      Operations kept = known.only(first.shrink());
-      return new Shrunk(kept, first.states, conclusion(kept.within(Limits.NONE)));
+    Shrinker first = new Shrinker(relaxed(prefix, prefix.call(blocked)), blocked);
+    if (first.tryKeepSuffix() || first.stillFails(new BitSet())) {
+      Operations retained = prefix.subset(first.shrink());
+      return new Result(retained, first.states, conclusion(retained.withLimits(Limits.NONE)));
     }
     // The search used all results, including later ones, so one of those may be part of the
     // evidence.
-    Operations answered =
-        known.space() instanceof RegisterSpace ? known : operations.invokedBefore(completion);
-    Shrinker second = new Shrinker(answered, answered.completedBy(completion));
-    boolean unused = second.leavesOutAllButLatest();
-    Operations kept = answered.only(second.shrink());
-    return new Shrunk(kept, first.states + second.states, conclusionBy(completion, kept));
+    Operations withResults =
+        prefix.space() instanceof RegisterSpace ? prefix : operations.invokedBefore(completion);
+    Shrinker second = new Shrinker(withResults, withResults.completedBy(completion));
+    boolean unused = second.tryKeepSuffix();
+    Operations retained = withResults.subset(second.shrink());
+    return new Result(retained, first.states + second.states, conclusionUpTo(completion, retained));
   }
 
   /**
@@ -100,7 +100,7 @@ final class Shrinker {
    */
   private static Conclusion conclusion(Operations operations) {
     return operations.space() instanceof ModelSpace
-        ? Linearization.withoutSearch(operations)
+        ? Linearization.decideWithoutSearch(operations)
         : ObjectAlgorithm.UNDECIDED;
   }
 
@@ -109,8 +109,8 @@ final class Shrinker {
    * after {@code event}. The operations that explain such a result may have been invoked after
    * {@code event}, and so be missing from {@code operations}.
    */
-  private static Conclusion conclusionBy(int event, Operations operations) {
-    Conclusion conclusion = conclusion(operations.within(Limits.NONE));
+  private static Conclusion conclusionUpTo(int event, Operations operations) {
+    Conclusion conclusion = conclusion(operations.withLimits(Limits.NONE));
     return conclusion instanceof Contradiction contradiction
             && contradiction
                 .operations()
@@ -135,29 +135,29 @@ final class Shrinker {
    * <p>An indeterminate operation may have written the value, so it counts as a source, but not as
    * an operation that replaced the value.
    */
-  static int[] onUniqueValue(Operations known, int blocked) {
-    if (!(known.space() instanceof RegisterSpace register)
-        || register.needs(known.call(blocked)) == RegisterSpace.NONE) {
+  static int[] uniqueValueWitness(Operations prefix, int blocked) {
+    if (!(prefix.space() instanceof RegisterSpace register)
+        || register.requires(prefix.call(blocked)) == RegisterSpace.NONE) {
       return new int[0];
     }
-    int value = register.needs(known.call(blocked));
-    int[] makers =
-        IntStream.range(0, known.size())
-            .filter(i -> register.leaves(known.call(i)) == value)
+    int value = register.requires(prefix.call(blocked));
+    int[] writers =
+        IntStream.range(0, prefix.size())
+            .filter(i -> register.writes(prefix.call(i)) == value)
             .limit(2)
             .toArray();
-    int times = makers.length + (value == StateSpace.INITIAL ? 1 : 0);
-    if (times == 0) {
+    int sources = writers.length + (value == StateSpace.INITIAL ? 1 : 0);
+    if (sources == 0) {
       return new int[] {blocked};
     }
-    OptionalInt rival =
-        IntStream.range(0, known.size())
-            .filter(i -> i != blocked && !known.isIndeterminate(i))
-            .filter(i -> register.needs(known.call(i)) == value && !known.isReadOnly(i))
+    OptionalInt otherReplacer =
+        IntStream.range(0, prefix.size())
+            .filter(i -> i != blocked && !prefix.isIndeterminate(i))
+            .filter(i -> register.requires(prefix.call(i)) == value && !prefix.isReadOnly(i))
             .findFirst();
-    return times > 1 || known.isReadOnly(blocked) || rival.isEmpty()
+    return sources > 1 || prefix.isReadOnly(blocked) || otherReplacer.isEmpty()
         ? new int[0]
-        : IntStream.concat(IntStream.of(makers), IntStream.of(rival.getAsInt(), blocked))
+        : IntStream.concat(IntStream.of(writers), IntStream.of(otherReplacer.getAsInt(), blocked))
             .sorted()
             .toArray();
   }
@@ -181,16 +181,16 @@ final class Shrinker {
    */
   private int[] shrink() {
     int chunks = 2;
-    while (keptCount() > 2 && !window.limits().isTimeUp()) {
-      if (leavesOutSomeChunk(Math.min(chunks, keptCount()))) {
+    while (retainedCount() > 2 && !window.limits().isTimeUp()) {
+      if (tryRemoveChunk(Math.min(chunks, retainedCount()))) {
         chunks = Math.max(chunks - 1, 2);
-      } else if (chunks >= keptCount()) {
+      } else if (chunks >= retainedCount()) {
         break;
       } else {
         chunks *= 2;
       }
     }
-    return rest(removed);
+    return remaining(removed);
   }
 
   /**
@@ -198,27 +198,27 @@ final class Shrinker {
    * enough. Otherwise tries to keep increasingly long suffixes of the history as well. Returns
    * whether any operation was removed.
    */
-  private boolean leavesOutAllButLatest() {
-    int latest = 0;
-    while (latest < window.size() && !window.limits().isTimeUp()) {
+  private boolean tryKeepSuffix() {
+    int suffixLength = 0;
+    while (suffixLength < window.size() && !window.limits().isTimeUp()) {
       BitSet earlier = new BitSet(window.size());
-      earlier.set(0, window.size() - latest);
-      if (leavesOut(earlier)) {
+      earlier.set(0, window.size() - suffixLength);
+      if (tryRemove(earlier)) {
         return true;
       }
-      latest = 4 * latest + 4;
+      suffixLength = 4 * suffixLength + 4;
     }
     return false;
   }
 
-  private boolean leavesOutSomeChunk(int chunks) {
-    int[] kept = rest(removed);
+  private boolean tryRemoveChunk(int chunks) {
+    int[] retained = remaining(removed);
     for (int chunk = 0; chunk < chunks && !window.limits().isTimeUp(); chunk++) {
-      int from = (int) ((long) kept.length * chunk / chunks);
-      int to = (int) ((long) kept.length * (chunk + 1) / chunks);
-      BitSet more = new BitSet(window.size());
-      IntStream.range(from, to).forEach(i -> more.set(kept[i]));
-      if (leavesOut(more)) {
+      int from = (int) ((long) retained.length * chunk / chunks);
+      int to = (int) ((long) retained.length * (chunk + 1) / chunks);
+      BitSet candidates = new BitSet(window.size());
+      IntStream.range(from, to).forEach(i -> candidates.set(retained[i]));
+      if (tryRemove(candidates)) {
         return true;
       }
     }
@@ -226,40 +226,40 @@ final class Shrinker {
   }
 
   /**
-   * Removes as many of the operations in {@code more} as is sound, provided that the rest is still
-   * not linearizable. Returns whether fewer operations are kept than before.
+   * Removes as many of the operations in {@code candidates} as is sound, provided that the rest is
+   * still not linearizable. Returns whether fewer operations are kept than before.
    */
-  private boolean leavesOut(BitSet more) {
-    more.or(removed);
-    more.clear(blocked);
-    if (!removal.restrict(more)
-        || more.cardinality() <= removed.cardinality()
-        || !isBlocked(more)) {
+  private boolean tryRemove(BitSet candidates) {
+    candidates.or(removed);
+    candidates.clear(blocked);
+    if (!removal.restrictToRemovable(candidates)
+        || candidates.cardinality() <= removed.cardinality()
+        || !stillFails(candidates)) {
       return false;
     }
-    removed = more;
+    removed = candidates;
     return true;
   }
 
-  private boolean isBlocked(BitSet without) {
+  private boolean stillFails(BitSet excluded) {
     try {
-      Operations rest = window.only(rest(without));
-      if (Linearization.withoutSearch(rest) instanceof Contradiction) {
+      Operations remaining = window.subset(remaining(excluded));
+      if (Linearization.decideWithoutSearch(remaining) instanceof Contradiction) {
         return true;
       }
-      SearchResult result = Search.run(rest, rest.limits());
+      SearchResult result = Search.run(remaining, remaining.limits());
       states += result.states();
-      return result instanceof SearchResult.Blocked;
-    } catch (BudgetSpentException unused) {
+      return result instanceof SearchResult.NotLinearizable;
+    } catch (BudgetExceededException unused) {
       return false;
     }
   }
 
-  private int[] rest(BitSet without) {
-    return IntStream.range(0, window.size()).filter(i -> !without.get(i)).toArray();
+  private int[] remaining(BitSet excluded) {
+    return IntStream.range(0, window.size()).filter(i -> !excluded.get(i)).toArray();
   }
 
-  private int keptCount() {
+  private int retainedCount() {
     return window.size() - removed.cardinality();
   }
 }

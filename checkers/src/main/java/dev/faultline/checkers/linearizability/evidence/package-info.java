@@ -4,7 +4,7 @@
  *
  * <p>The entry point is {@link dev.faultline.checkers.linearizability.evidence.KeyEvidence}.
  *
- * <p>Tested by {@code ShrinkerTest} and {@code RemovalTest}.
+ * <p>Tested by {@code ShrinkerTest} and {@code RemovalAnalysisTest}.
  */
 @NullMarked
 package dev.faultline.checkers.linearizability.evidence;

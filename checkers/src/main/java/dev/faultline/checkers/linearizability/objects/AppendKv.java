@@ -5,7 +5,7 @@ import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.operations.ForwardingModel;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -42,7 +42,7 @@ public record AppendKv() implements BuiltInModel<String> {
 
   @Override
   public Model<?> specializeTo(List<Call> calls) {
-    return new FoundTexts(this, calls);
+    return new SpecializedModel(this, calls);
   }
 
   @Override
@@ -74,7 +74,7 @@ public record AppendKv() implements BuiltInModel<String> {
                   + call.f()
                   + " must be a string, not "
                   + JsonWriter.toString(call.argument());
-      default -> UnsuitableCallException.unknownFunction(name(), call);
+      default -> UnsupportedCallException.unknownFunction(name(), call);
     };
   }
 
@@ -91,24 +91,25 @@ public record AppendKv() implements BuiltInModel<String> {
    * <p>Among all orders of concurrent appends, only the order that the next get reveals leads to a
    * different state.
    */
-  static final class FoundTexts implements ForwardingModel<String> {
+  static final class SpecializedModel implements ForwardingModel<String> {
 
     private final AppendKv model;
-    private final NavigableSet<String> found = new TreeSet<>();
+    private final NavigableSet<String> readResults = new TreeSet<>();
 
     /** The merged state: a string longer than every result of a get. */
-    private final String neverFound;
+    private final String unobservedState;
 
-    FoundTexts(AppendKv model, List<Call> calls) {
+    SpecializedModel(AppendKv model, List<Call> calls) {
       this.model = model;
       calls.stream()
           .filter(call -> model.isReadOnly(call) && call.answer() == Call.Answer.OK)
-          .forEach(call -> found.add(AppendKv.text(call.result())));
-      neverFound = "?".repeat(1 + found.stream().mapToInt(String::length).max().orElse(0));
+          .forEach(call -> readResults.add(AppendKv.text(call.result())));
+      unobservedState =
+          "?".repeat(1 + readResults.stream().mapToInt(String::length).max().orElse(0));
     }
 
     @Override
-    public AppendKv model() {
+    public AppendKv delegate() {
       return model;
     }
 
@@ -123,8 +124,8 @@ public record AppendKv() implements BuiltInModel<String> {
       if (after == null || model.isReadOnly(call)) {
         return after;
       }
-      String next = found.ceiling(after);
-      return next != null && next.startsWith(after) ? after : neverFound;
+      String next = readResults.ceiling(after);
+      return next != null && next.startsWith(after) ? after : unobservedState;
     }
   }
 }

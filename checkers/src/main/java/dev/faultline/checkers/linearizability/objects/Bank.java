@@ -6,7 +6,7 @@ import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -37,15 +37,18 @@ public record Bank(String name, Json total, boolean overdraft)
   }
 
   @Override
-  public @Nullable Json step(Json known, Call call) {
+  public @Nullable Json step(Json knownTotal, Call call) {
     if (!revealsBalances(call)) {
-      return known;
+      return knownTotal;
     }
     if (accounts(call).isEmpty()) {
-      return known instanceof Json.Null ? known : null;
+      return knownTotal instanceof Json.Null ? knownTotal : null;
     }
-    Json found = Json.of(sum(call));
-    return isAllowed(call) && (known instanceof Json.Null || known.equals(found)) ? found : null;
+    Json readTotal = Json.of(sum(call));
+    return hasLegalBalances(call)
+            && (knownTotal instanceof Json.Null || knownTotal.equals(readTotal))
+        ? readTotal
+        : null;
   }
 
   /**
@@ -71,7 +74,7 @@ public record Bank(String name, Json total, boolean overdraft)
               : "a read of a bank must return an integer balance for every account, not "
                   + JsonWriter.toString(call.result());
       case TRANSFER -> null;
-      default -> UnsuitableCallException.unknownFunction(name, call);
+      default -> UnsupportedCallException.unknownFunction(name, call);
     };
   }
 
@@ -79,14 +82,14 @@ public record Bank(String name, Json total, boolean overdraft)
   @Override
   public Conclusion decide(Operations operations) {
     int[] completed = operations.byCompletion();
-    Json known = total;
+    Json knownTotal = total;
     int totalRead = -1;
     for (int operation : completed) {
       Call call = operations.callOf(operation);
-      Json after = step(known, call);
+      Json after = step(knownTotal, call);
       if (after != null) {
-        totalRead = totalRead < 0 && !after.equals(known) ? operation : totalRead;
-        known = after;
+        totalRead = totalRead < 0 && !after.equals(knownTotal) ? operation : totalRead;
+        knownTotal = after;
       } else if (!accounts(call).isEmpty()
           || totalRead < 0
           || operations.completion(totalRead) < operations.invocation(operation)) {
@@ -103,25 +106,25 @@ public record Bank(String name, Json total, boolean overdraft)
   private Contradiction contradiction(Operations operations, int totalRead, int read) {
     Call call = operations.callOf(read);
     int invocation = operations.invocation(read);
-    if (!isAllowed(call)) {
-      long least = balances(call).min().orElseThrow();
+    if (!hasLegalBalances(call)) {
+      long minBalance = balances(call).min().orElseThrow();
       return Contradiction.of(read)
           .describedAs(
               ObjectAnomaly.OVERDRAFT,
-              wording -> wording.describeAt(invocation, "read a balance of " + least));
+              formatter -> formatter.describeAt(invocation, "read a balance of " + minBalance));
     }
     return Contradiction.of(totalRead < 0 ? read : totalRead, read)
         .describedAs(
             ObjectAnomaly.WRONG_TOTAL,
-            wording -> {
-              String found =
-                  wording.describeAt(invocation, "read balances that sum to " + sum(call));
+            formatter -> {
+              String clause =
+                  formatter.describeAt(invocation, "read balances that sum to " + sum(call));
               if (totalRead < 0) {
-                return found + ", expected " + JsonWriter.toString(total);
+                return clause + ", expected " + JsonWriter.toString(total);
               }
               String other = "read a total of " + sum(operations.callOf(totalRead));
               return "%s, but %s; transfers must preserve the total"
-                  .formatted(found, wording.describeAt(operations.invocation(totalRead), other));
+                  .formatted(clause, formatter.describeAt(operations.invocation(totalRead), other));
             });
   }
 
@@ -131,7 +134,7 @@ public record Bank(String name, Json total, boolean overdraft)
         && !(call.result() instanceof Json.Null);
   }
 
-  private boolean isAllowed(Call read) {
+  private boolean hasLegalBalances(Call read) {
     return overdraft || balances(read).allMatch(balance -> balance >= 0);
   }
 

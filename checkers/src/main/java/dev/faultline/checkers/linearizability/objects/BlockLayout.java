@@ -17,86 +17,86 @@ final class BlockLayout {
   private final ZoneAlgorithm zones;
   private final RegisterSpace space;
   private final Operations operations;
-  private final int[] begins;
-  private final int[] places;
+  private final int[] starts;
+  private final int[] positions;
 
   /** Schedules the blocks in the order given by {@code sequence}. */
   BlockLayout(ZoneAlgorithm zones, int[] sequence) {
     this.zones = zones;
     space = zones.space;
     operations = zones.operations;
-    begins = new int[sequence.length];
-    places = new int[operations.size() + 1];
+    starts = new int[sequence.length];
+    positions = new int[operations.size() + 1];
     int latest = NONE;
-    for (int place = 0; place < sequence.length; place++) {
-      operations.limits().look(place);
-      int block = sequence[place];
-      int invoked = block == zones.initial ? NONE : operations.invocation(block);
-      begins[place] = Math.max(latest, invoked);
-      latest = Math.max(begins[place], zones.lastInvocation[block]);
-      places[block] = place;
+    for (int position = 0; position < sequence.length; position++) {
+      operations.limits().checkPeriodically(position);
+      int block = sequence[position];
+      int invoked = block == zones.initialBlock ? NONE : operations.invocation(block);
+      starts[position] = Math.max(latest, invoked);
+      latest = Math.max(starts[position], zones.lastInvocation[block]);
+      positions[block] = position;
     }
   }
 
   boolean refusalsFit() {
     for (int i = 0; i < operations.size(); i++) {
-      operations.limits().look(i);
-      int refuted = space.refutes(operations.call(i));
-      if (refuted != NONE && momentOfRefusal(i, refuted) >= operations.completion(i)) {
+      operations.limits().checkPeriodically(i);
+      int excluded = space.excludes(operations.call(i));
+      if (excluded != NONE && refusalPoint(i, excluded) >= operations.completion(i)) {
         return false;
       }
     }
     return true;
   }
 
-  private int end(int place) {
-    return place + 1 < begins.length ? begins[place + 1] : Operation.NEVER;
+  private int end(int position) {
+    return position + 1 < starts.length ? starts[position + 1] : Operation.NEVER;
   }
 
   /** Returns the linearization, omitting the indeterminate writes that did not take effect. */
   int[] order() {
-    int[] moments = new int[operations.size()];
-    int[] ranks = new int[moments.length]; // Breaks ties between equal moments.
-    for (int i = 0; i < moments.length; i++) {
-      operations.limits().look(i);
+    int[] points = new int[operations.size()];
+    int[] ranks = new int[points.length]; // Breaks ties between equal moments.
+    for (int i = 0; i < points.length; i++) {
+      operations.limits().checkPeriodically(i);
       int call = operations.call(i);
-      if (!zones.happened[i]) {
+      if (!zones.tookEffect[i]) {
         continue;
       }
-      if (space.leaves(call) != NONE) {
-        moments[i] = begins[places[i]];
-        ranks[i] = 2 * places[i];
-      } else if (space.needs(call) != NONE) {
-        int place = places[zones.blockOf[space.needs(call)]];
-        moments[i] = Math.max(begins[place], operations.invocation(i));
-        ranks[i] = 2 * place + 1;
+      if (space.writes(call) != NONE) {
+        points[i] = starts[positions[i]];
+        ranks[i] = 2 * positions[i];
+      } else if (space.requires(call) != NONE) {
+        int position = positions[zones.blockOf[space.requires(call)]];
+        points[i] = Math.max(starts[position], operations.invocation(i));
+        ranks[i] = 2 * position + 1;
       } else {
-        moments[i] = momentOfRefusal(i, space.refutes(call));
+        points[i] = refusalPoint(i, space.excludes(call));
         ranks[i] = Operation.NEVER;
       }
     }
-    return IntStream.range(0, moments.length)
-        .filter(i -> zones.happened[i])
+    return IntStream.range(0, points.length)
+        .filter(i -> zones.tookEffect[i])
         .boxed()
-        .sorted(Comparator.<Integer>comparingInt(i -> moments[i]).thenComparingInt(i -> ranks[i]))
+        .sorted(Comparator.<Integer>comparingInt(i -> points[i]).thenComparingInt(i -> ranks[i]))
         .mapToInt(Integer::intValue)
         .toArray();
   }
 
   /**
    * Returns the earliest linearization point of an operation that observed that the value was not
-   * {@code refuted}, or that observed nothing. Returns {@code NEVER} if that value was written
+   * {@code excluded}, or that observed nothing. Returns {@code NEVER} if that value was written
    * several times, because it is then unknown when the register held it.
    */
-  private int momentOfRefusal(int operation, int refuted) {
+  private int refusalPoint(int operation, int excluded) {
     int invocation = operations.invocation(operation);
-    int block = refuted == NONE ? NONE : zones.blockOf[refuted];
+    int block = excluded == NONE ? NONE : zones.blockOf[excluded];
     if (block < NONE) {
       return Operation.NEVER;
     }
-    if (block == NONE || !zones.happened[block] || invocation < begins[places[block]]) {
+    if (block == NONE || !zones.tookEffect[block] || invocation < starts[positions[block]]) {
       return invocation;
     }
-    return Math.max(invocation, end(places[block]));
+    return Math.max(invocation, end(positions[block]));
   }
 }

@@ -30,44 +30,45 @@ import org.jspecify.annotations.Nullable;
 public record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
 
   public Conclusion decide(Operations operations) {
-    List<Placed> placed = new ArrayList<>();
+    List<PositionedOperation> positioned = new ArrayList<>();
     for (int i = 0; i < operations.size(); i++) {
       ChangePosition reported = position.apply(operations.callOf(i));
       if (reported != null && !operations.isIndeterminate(i)) {
-        placed.add(new Placed(i, reported));
+        positioned.add(new PositionedOperation(i, reported));
       }
     }
-    placed.sort(
-        Comparator.<Placed>comparingLong(one -> one.position().earliest())
-            .thenComparing(one -> !one.position().changes()));
-    int[] witness = new Values().contradiction(placed);
+    positioned.sort(
+        Comparator.<PositionedOperation>comparingLong(current -> current.position().earliest())
+            .thenComparing(current -> !current.position().isUpdate()));
+    int[] witness = new ValueTracker().contradiction(positioned);
     if (witness.length == 0) {
-      witness = outOfTime(placed, operations);
+      witness = realTimeViolation(positioned, operations);
     }
     return witness.length == 0 ? ObjectAlgorithm.UNDECIDED : Contradiction.of(witness);
   }
 
-  private record Placed(int operation, ChangePosition position) {}
+  private record PositionedOperation(int operation, ChangePosition position) {}
 
   /**
    * Returns two operations whose sequence numbers contradict their real-time order, or an empty
    * array if there are none.
    */
-  private static int[] outOfTime(List<Placed> placed, Operations operations) {
-    List<Placed> byLatest = new ArrayList<>(placed);
-    byLatest.sort(Comparator.comparingLong(one -> one.position().latest()));
+  private static int[] realTimeViolation(
+      List<PositionedOperation> positioned, Operations operations) {
+    List<PositionedOperation> byLatest = new ArrayList<>(positioned);
+    byLatest.sort(Comparator.comparingLong(current -> current.position().latest()));
     int before = 0;
     int last = -1;
-    for (Placed one : placed) {
+    for (PositionedOperation current : positioned) {
       while (before < byLatest.size()
-          && byLatest.get(before).position().latest() < one.position().earliest()) {
+          && byLatest.get(before).position().latest() < current.position().earliest()) {
         int candidate = byLatest.get(before++).operation();
         if (last < 0 || operations.invocation(candidate) > operations.invocation(last)) {
           last = candidate;
         }
       }
-      if (last >= 0 && operations.completion(one.operation()) < operations.invocation(last)) {
-        return new int[] {one.operation(), last};
+      if (last >= 0 && operations.completion(current.operation()) < operations.invocation(last)) {
+        return new int[] {current.operation(), last};
       }
     }
     return new int[0];
@@ -77,11 +78,11 @@ public record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
    * Tracks the known value of each key while the operations are scanned in order of sequence
    * number.
    */
-  private static final class Values {
+  private static final class ValueTracker {
 
-    private record Known(Json value, long count, int operation) {}
+    private record KnownValue(Json value, long sequenceNumber, int operation) {}
 
-    private final Map<Json, Known> known = new HashMap<>();
+    private final Map<Json, KnownValue> known = new HashMap<>();
 
     /**
      * Every update since this sequence number is known. Before it, there is an update that no
@@ -89,22 +90,22 @@ public record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
      */
     private long gaplessSince = Long.MIN_VALUE;
 
-    private long count = Long.MIN_VALUE;
-    private int changer;
+    private long sequenceNumber = Long.MIN_VALUE;
+    private int updater;
 
-    int[] contradiction(List<Placed> placed) {
-      for (Placed one : placed) {
-        long at = one.position().latest() >> 1;
-        boolean changes = one.position().changes();
-        if (changes && at == count && changer >= 0) {
-          return new int[] {changer, one.operation()};
+    int[] contradiction(List<PositionedOperation> positioned) {
+      for (PositionedOperation current : positioned) {
+        long number = current.position().latest() >> 1;
+        boolean isUpdate = current.position().isUpdate();
+        if (isUpdate && number == sequenceNumber && updater >= 0) {
+          return new int[] {updater, current.operation()};
         }
-        if (changes || at > count) {
-          gaplessSince = changes && at == count + 1 ? gaplessSince : at;
-          changer = changes ? one.operation() : -1;
-          count = at;
+        if (isUpdate || number > sequenceNumber) {
+          gaplessSince = isUpdate && number == sequenceNumber + 1 ? gaplessSince : number;
+          updater = isUpdate ? current.operation() : -1;
+          sequenceNumber = number;
         }
-        int[] found = see(one, changes);
+        int[] found = checkValues(current, isUpdate);
         if (found.length > 0) {
           return found;
         }
@@ -112,16 +113,17 @@ public record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
       return new int[0];
     }
 
-    private int[] see(Placed one, boolean changes) {
-      for (Map.Entry<Json, Json> entry : one.position().seen().entrySet()) {
-        Known before = known.get(entry.getKey());
+    private int[] checkValues(PositionedOperation current, boolean isUpdate) {
+      for (Map.Entry<Json, Json> entry : current.position().knownValues().entrySet()) {
+        KnownValue before = known.get(entry.getKey());
         if (before != null
-            && before.count() >= gaplessSince
-            && !(changes && before.count() < count)
+            && before.sequenceNumber() >= gaplessSince
+            && !(isUpdate && before.sequenceNumber() < sequenceNumber)
             && !before.value().equals(entry.getValue())) {
-          return witness(before.operation(), one);
+          return witness(before.operation(), current);
         }
-        known.put(entry.getKey(), new Known(entry.getValue(), count, one.operation()));
+        known.put(
+            entry.getKey(), new KnownValue(entry.getValue(), sequenceNumber, current.operation()));
       }
       return new int[0];
     }
@@ -130,11 +132,11 @@ public record ChangeOrder(Function<Call, @Nullable ChangePosition> position) {
      * Returns the two contradictory operations. If the second could itself have been the update,
      * like a delete of an existing key, also returns the operation known to have made that update.
      */
-    private int[] witness(int before, Placed one) {
-      boolean mayChange = one.position().earliest() < one.position().latest();
-      return mayChange && changer >= 0 && changer != before
-          ? new int[] {before, changer, one.operation()}
-          : new int[] {before, one.operation()};
+    private int[] witness(int before, PositionedOperation current) {
+      boolean mayChange = current.position().earliest() < current.position().latest();
+      return mayChange && updater >= 0 && updater != before
+          ? new int[] {before, updater, current.operation()}
+          : new int[] {before, current.operation()};
     }
   }
 }

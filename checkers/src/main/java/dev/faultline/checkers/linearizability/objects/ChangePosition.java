@@ -12,10 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param earliest the earliest possible position
  * @param latest the latest possible position; equal to {@code earliest} if the position is known
  *     exactly
- * @param changes whether the call is known to be the one update with this number
- * @param seen the values known to be present directly after the call, by key
+ * @param isUpdate whether the call is known to be the one update with this number
+ * @param knownValues the values known to be present directly after the call, by key
  */
-public record ChangePosition(long earliest, long latest, boolean changes, Map<Json, Json> seen) {
+public record ChangePosition(
+    long earliest, long latest, boolean isUpdate, Map<Json, Json> knownValues) {
 
   /**
    * The maximum magnitude of a sequence number. Larger ones are ignored, because doubling them
@@ -23,30 +24,30 @@ public record ChangePosition(long earliest, long latest, boolean changes, Map<Js
    */
   private static final long MAX_NUMBER = 1L << 61;
 
-  public static @Nullable ChangePosition change(long number, Map<Json, Json> seen) {
-    return of(number, 0, 0, true, seen);
+  public static @Nullable ChangePosition change(long number, Map<Json, Json> knownValues) {
+    return of(number, 0, 0, true, knownValues);
   }
 
   /**
    * Returns the position of a call between update {@code number} and the next update, or null if
    * the number is out of range.
    */
-  public static @Nullable ChangePosition after(long number, Map<Json, Json> seen) {
-    return of(number, 1, 1, false, seen);
+  public static @Nullable ChangePosition after(long number, Map<Json, Json> knownValues) {
+    return of(number, 1, 1, false, knownValues);
   }
 
   /**
    * Returns the position of a call that either is update {@code number} or lies between it and the
    * next update, or null if the number is out of range.
    */
-  public static @Nullable ChangePosition changeOrAfter(long number, Map<Json, Json> seen) {
-    return of(number, 0, 1, false, seen);
+  public static @Nullable ChangePosition changeOrAfter(long number, Map<Json, Json> knownValues) {
+    return of(number, 0, 1, false, knownValues);
   }
 
   private static @Nullable ChangePosition of(
-      long number, int first, int last, boolean changes, Map<Json, Json> seen) {
+      long number, int first, int last, boolean isUpdate, Map<Json, Json> knownValues) {
     return number < -MAX_NUMBER || number > MAX_NUMBER
         ? null
-        : new ChangePosition(2 * number + first, 2 * number + last, changes, seen);
+        : new ChangePosition(2 * number + first, 2 * number + last, isUpdate, knownValues);
   }
 }

@@ -6,7 +6,7 @@ import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,7 +124,7 @@ public record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgori
                   + call.f()
                   + " must be an integer, not "
                   + JsonWriter.toString(call.argument());
-      default -> UnsuitableCallException.unknownFunction(name(), call);
+      default -> UnsupportedCallException.unknownFunction(name(), call);
     };
   }
 }

@@ -6,8 +6,8 @@ import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm.Conclusion;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm.Contradiction;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
+import dev.faultline.checkers.linearizability.operations.OperationFormatter;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.Wording;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -34,7 +34,7 @@ final class CounterBounds {
    * The number of recent observations to try as the baseline of a small witness for an illegal
    * observation.
    */
-  private static final int CLOSE = 64;
+  private static final int MAX_BASELINES = 64;
 
   /** The limit on sums, chosen to stay far from overflow. */
   private static final long MAX_SUM = Long.MAX_VALUE / 4;
@@ -48,10 +48,10 @@ final class CounterBounds {
   /** The counter value that each operation observed, including its own addition. */
   private final long[] sums;
 
-  private final BitSet sees = new BitSet();
+  private final BitSet hasSum = new BitSet();
 
   /** The completed operations that observed the counter, in order of completion. */
-  private final List<Integer> seen = new ArrayList<>();
+  private final List<Integer> observations = new ArrayList<>();
 
   CounterBounds(Counter counter, Operations operations) {
     this.counter = counter;
@@ -64,9 +64,9 @@ final class CounterBounds {
     if (!isBounded()) {
       return ObjectAlgorithm.UNDECIDED;
     }
-    Conclusion bounds = walk();
+    Conclusion bounds = checkBounds();
     return bounds instanceof ObjectAlgorithm.Undecided
-        ? new SumOrder(operations, amounts, sums, sees).decide()
+        ? new SumOrder(operations, amounts, sums, hasSum).decide()
         : bounds;
   }
 
@@ -87,7 +87,7 @@ final class CounterBounds {
             || value > MAX_SUM) {
           return false;
         }
-        sees.set(i);
+        hasSum.set(i);
         sums[i] = value;
       }
     }
@@ -95,91 +95,99 @@ final class CounterBounds {
   }
 
   /** Returns the counter value that an operation observed, excluding its own addition. */
-  private long before(int operation) {
+  private long sumBefore(int operation) {
     return sums[operation] - amounts[operation];
   }
 
-  private Conclusion walk() {
-    long[] added = new long[amounts.length];
-    int[] mostSeen = new int[amounts.length];
-    long certain = 0;
-    long possible = 0;
-    int most = NONE;
+  private Conclusion checkBounds() {
+    long[] lowerBounds = new long[amounts.length];
+    int[] highestAtInvocation = new int[amounts.length];
+    long acknowledgedSum = 0;
+    long invokedSum = 0;
+    int highest = NONE;
     for (int event : operations.events()) {
       int i = event >> 1;
       if (!Operations.isCompletion(event)) {
-        added[i] = certain;
-        mostSeen[i] = most;
-        possible += amounts[i];
+        lowerBounds[i] = acknowledgedSum;
+        highestAtInvocation[i] = highest;
+        invokedSum += amounts[i];
         continue;
       }
-      if (sees.get(i)) {
-        if (before(i) < added[i]) {
-          return tooLittle(i);
+      if (hasSum.get(i)) {
+        if (sumBefore(i) < lowerBounds[i]) {
+          return tooLow(i);
         }
-        if (sums[i] > possible) {
-          return tooMuch(i);
+        if (sums[i] > invokedSum) {
+          return tooHigh(i);
         }
-        if (mostSeen[i] != NONE && sums[mostSeen[i]] > before(i)) {
-          return contradiction(i, mostSeen[i], new int[0], false);
+        if (highestAtInvocation[i] != NONE && sums[highestAtInvocation[i]] > sumBefore(i)) {
+          return contradiction(i, highestAtInvocation[i], new int[0], false);
         }
-        most = most == NONE || sums[i] > sums[most] ? i : most;
-        seen.add(i);
+        highest = highest == NONE || sums[i] > sums[highest] ? i : highest;
+        observations.add(i);
       }
-      certain += amounts[i];
+      acknowledgedSum += amounts[i];
     }
     return ObjectAlgorithm.UNDECIDED;
   }
 
-  private Contradiction tooLittle(int one) {
-    for (int before : closeBefore(one)) {
-      int[] between = additions(i -> precedes(before, i) && precedes(i, one));
-      if (sums[before] + sum(between) > before(one)) {
-        return contradiction(one, before, between, false);
+  private Contradiction tooLow(int observer) {
+    for (int baseline : recentObservationsBefore(observer)) {
+      int[] between = additions(i -> precedes(baseline, i) && precedes(i, observer));
+      if (sums[baseline] + sum(between) > sumBefore(observer)) {
+        return contradiction(observer, baseline, between, false);
       }
     }
-    return contradiction(one, NONE, additions(i -> precedes(i, one)), false);
+    return contradiction(observer, NONE, additions(i -> precedes(i, observer)), false);
   }
 
-  private Contradiction tooMuch(int one) {
-    for (int before : closeBefore(one)) {
-      int[] since = additions(i -> i != before && !precedes(i, before) && !precedes(one, i));
-      if (sums[before] + sum(since) < sums[one]) {
-        return contradiction(one, before, since, true);
+  private Contradiction tooHigh(int observer) {
+    for (int baseline : recentObservationsBefore(observer)) {
+      int[] since =
+          additions(i -> i != baseline && !precedes(i, baseline) && !precedes(observer, i));
+      if (sums[baseline] + sum(since) < sums[observer]) {
+        return contradiction(observer, baseline, since, true);
       }
     }
-    return contradiction(one, NONE, additions(i -> !precedes(one, i)), true);
+    return contradiction(observer, NONE, additions(i -> !precedes(observer, i)), true);
   }
 
   /**
-   * Returns the contradiction that {@code one} observed too low or too high a value, given the
-   * {@code additions} since the observation {@code before}, or since the start if that is {@code
+   * Returns the contradiction that {@code observer} observed too low or too high a value, given the
+   * {@code additions} since the observation {@code baseline}, or since the start if that is {@code
    * NONE}.
    */
-  private Contradiction contradiction(int one, int before, int[] additions, boolean tooMuch) {
-    IntStream observers = before == NONE ? IntStream.of(one) : IntStream.of(before, one);
+  private Contradiction contradiction(
+      int observer, int baseline, int[] additions, boolean tooHigh) {
+    IntStream observers =
+        baseline == NONE ? IntStream.of(observer) : IntStream.of(baseline, observer);
     return Contradiction.of(IntStream.concat(IntStream.of(additions), observers).toArray())
         .describedAs(
-            tooMuch ? ObjectAnomaly.COUNT_TOO_HIGH : ObjectAnomaly.COUNT_TOO_LOW,
-            wording -> sentence(wording, one, before, sum(additions), tooMuch));
+            tooHigh ? ObjectAnomaly.COUNT_TOO_HIGH : ObjectAnomaly.COUNT_TOO_LOW,
+            formatter -> sentence(formatter, observer, baseline, sum(additions), tooHigh));
   }
 
-  private String sentence(Wording wording, int one, int before, long sum, boolean tooMuch) {
-    String ownAddition = amounts[one] == 0 ? "" : " after adding " + amounts[one];
-    String saw =
-        wording.describeAt(operations.invocation(one), "read " + sums[one] + ownAddition) + ", ";
-    if (before == NONE && sum == 0 && !tooMuch) {
-      return saw + "but the counter starts at 0 and never decreases";
+  private String sentence(
+      OperationFormatter formatter, int observer, int baseline, long sum, boolean tooHigh) {
+    String ownAddition = amounts[observer] == 0 ? "" : " after adding " + amounts[observer];
+    String clause =
+        formatter.describeAt(
+                operations.invocation(observer), "read " + sums[observer] + ownAddition)
+            + ", ";
+    if (baseline == NONE && sum == 0 && !tooHigh) {
+      return clause + "but the counter starts at 0 and never decreases";
     }
-    int earlier = before == NONE ? NONE : operations.invocation(before);
-    if (sum == 0 && !tooMuch) {
-      return saw + "after " + wording.client(earlier) + " had read " + sums[before];
+    int earlier = baseline == NONE ? NONE : operations.invocation(baseline);
+    if (sum == 0 && !tooHigh) {
+      return clause + "after " + formatter.client(earlier) + " had read " + sums[baseline];
     }
-    return saw
-        + (tooMuch
+    return clause
+        + (tooHigh
             ? "but at most " + sum + " can have been added"
             : "but additions totalling " + sum + " had been acknowledged")
-        + (before == NONE ? "" : " since " + wording.describeAt(earlier, "read " + sums[before]));
+        + (baseline == NONE
+            ? ""
+            : " since " + formatter.describeAt(earlier, "read " + sums[baseline]));
   }
 
   private boolean precedes(int first, int second) {
@@ -187,20 +195,21 @@ final class CounterBounds {
   }
 
   /**
-   * Returns the recent observations that completed before {@code one} was invoked, latest first.
+   * Returns the recent observations that completed before {@code observer} was invoked, latest
+   * first.
    */
-  private int[] closeBefore(int one) {
-    return IntStream.range(0, Math.min(CLOSE, seen.size()))
-        .map(back -> seen.get(seen.size() - 1 - back))
-        .filter(before -> precedes(before, one))
+  private int[] recentObservationsBefore(int observer) {
+    return IntStream.range(0, Math.min(MAX_BASELINES, observations.size()))
+        .map(back -> observations.get(observations.size() - 1 - back))
+        .filter(baseline -> precedes(baseline, observer))
         .toArray();
   }
 
-  private int[] additions(IntPredicate which) {
-    return IntStream.range(0, amounts.length).filter(i -> amounts[i] > 0).filter(which).toArray();
+  private int[] additions(IntPredicate filter) {
+    return IntStream.range(0, amounts.length).filter(i -> amounts[i] > 0).filter(filter).toArray();
   }
 
-  private long sum(int[] some) {
-    return Arrays.stream(some).mapToLong(i -> amounts[i]).sum();
+  private long sum(int[] indexes) {
+    return Arrays.stream(indexes).mapToLong(i -> amounts[i]).sum();
   }
 }

@@ -3,7 +3,7 @@ package dev.faultline.checkers.linearizability.objects;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,7 @@ public record Echo() implements BuiltInModel<Json> {
   @Override
   public @Nullable String problem(Call call) {
     if (!call.f().equals(ECHO)) {
-      return UnsuitableCallException.unknownFunction(name(), call);
+      return UnsupportedCallException.unknownFunction(name(), call);
     }
     return call.argument() instanceof Json.Null
         ? "echo must be called with a value, not " + JsonWriter.toString(call.argument())

@@ -8,7 +8,7 @@ import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.operations.ForwardingModel;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,9 +54,9 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
   static final String RANGE = "range";
   static final String REVOKE = "revoke";
   private static final String ELSE = "else";
-  private static final Set<String> WORDS =
+  private static final Set<String> KEY_FUNCTIONS =
       Set.of(GET, PUT, DELETE, "if-value", "if-version", "if-mod");
-  private static final int PARTS = 3;
+  private static final int STEP_LENGTH = 3;
 
   /** The value and metadata of an existing key. */
   public record Entry(Json value, long version, long modRevision) {}
@@ -77,18 +77,18 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
       @Nullable EtcdUndoLog undoLog) {}
 
   /** One condition or operation of a transaction, as requested or as returned. */
-  public record Part(String word, Json key, Json value) {
+  public record Step(String function, Json key, Json value) {
 
-    boolean changes() {
-      return isOperation() && !word.equals(GET) && !word.equals(RANGE);
+    boolean isUpdate() {
+      return isOperation() && !function.equals(GET) && !function.equals(RANGE);
     }
 
     boolean isCondition() {
-      return word.startsWith("if-");
+      return function.startsWith("if-");
     }
 
     boolean isOperation() {
-      return !isCondition() && !word.equals(ELSE);
+      return !isCondition() && !function.equals(ELSE);
     }
   }
 
@@ -115,27 +115,28 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
 
   @Override
   public @Nullable Store step(Store store, Call call) {
-    return step(store, call, /* keepsPast= */ true);
+    return step(store, call, /* keepsUndoLog= */ true);
   }
 
-  private static @Nullable Store step(Store store, Call call, boolean keepsPast) {
-    List<Part> parts = parts(call);
+  private static @Nullable Store step(Store store, Call call, boolean keepsUndoLog) {
+    List<Step> parts = parts(call);
     boolean holds = parts.stream().allMatch(part -> holds(store, part));
     if (call.answer() == Call.Answer.REFUSED) {
       return holds ? null : store;
     }
-    List<Part> answers = answers(call);
+    List<Step> responses = responses(call);
     if (call.answer() == Call.Answer.OK
-        ? holds == tookElse(answers)
+        ? holds == tookElse(responses)
         : !holds && elseIndex(parts) == parts.size()) {
       return null;
     }
-    List<Part> steps = branch(parts, !holds);
-    List<Part> results = branch(answers, !holds);
-    EtcdTransaction transaction = new EtcdTransaction(store, keepsPast);
+    List<Step> steps = branch(parts, !holds);
+    List<Step> results = branch(responses, !holds);
+    EtcdTransaction transaction = new EtcdTransaction(store, keepsUndoLog);
     for (int i = 0; i < steps.size(); i++) {
       if (steps.get(i).isOperation()
-          && !transaction.apply(steps.get(i), answers.isEmpty() ? null : results.get(i).value())) {
+          && !transaction.apply(
+              steps.get(i), responses.isEmpty() ? null : results.get(i).value())) {
         return null;
       }
     }
@@ -146,29 +147,29 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
         : null;
   }
 
-  private static int elseIndex(List<Part> parts) {
+  private static int elseIndex(List<Step> parts) {
     int index = 0;
-    while (index < parts.size() && !parts.get(index).word().equals(ELSE)) {
+    while (index < parts.size() && !parts.get(index).function().equals(ELSE)) {
       index++;
     }
     return index;
   }
 
-  private static boolean tookElse(List<Part> answers) {
-    int index = elseIndex(answers);
-    return index < answers.size() && answers.get(index).value().equals(Json.of(true));
+  private static boolean tookElse(List<Step> responses) {
+    int index = elseIndex(responses);
+    return index < responses.size() && responses.get(index).value().equals(Json.of(true));
   }
 
-  private static List<Part> branch(List<Part> parts, boolean otherwise) {
+  private static List<Step> branch(List<Step> parts, boolean elseBranch) {
     int index = elseIndex(parts);
-    return otherwise ? parts.subList(index, parts.size()) : parts.subList(0, index);
+    return elseBranch ? parts.subList(index, parts.size()) : parts.subList(0, index);
   }
 
   @Override
   public boolean observesRefusals(Call call) {
     return call.f().equals(TXN)
-        && isFine(call.argument())
-        && parts(call).stream().anyMatch(Part::isCondition);
+        && isWellFormed(call.argument())
+        && parts(call).stream().anyMatch(Step::isCondition);
   }
 
   @Override
@@ -189,49 +190,49 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
     if (!(revision(call) instanceof Json.Int(long revision))) {
       return null;
     }
-    List<Part> all = answers(call);
-    List<Part> parts = branch(parts(call), tookElse(all));
-    List<Part> answers = branch(all, tookElse(all));
-    Map<Json, Json> seen = new HashMap<>();
+    List<Step> all = responses(call);
+    List<Step> parts = branch(parts(call), tookElse(all));
+    List<Step> responses = branch(all, tookElse(all));
+    Map<Json, Json> knownValues = new HashMap<>();
     for (int i = 0; i < parts.size(); i++) {
-      Part part = parts.get(i);
-      Json found = answers.get(i).value();
-      Entry entry = entry(found);
+      Step part = parts.get(i);
+      Json result = responses.get(i).value();
+      Entry entry = entry(result);
       Json value =
-          switch (part.word()) {
+          switch (part.function()) {
             case PUT -> part.value();
-            case GET -> entry == null ? found : entry.value();
+            case GET -> entry == null ? result : entry.value();
             default -> Json.NULL;
           };
       if (value instanceof Json.Array) {
         return null; // Ambiguous: a list value, or a value with version and revision.
       }
-      if (part.word().equals(REVOKE) && parts.size() > 1) {
+      if (part.function().equals(REVOKE) && parts.size() > 1) {
         return null; // It may delete any key that the other steps accessed.
       }
-      if (WORDS.contains(part.word()) && !part.isCondition()) {
-        seen.put(part.key(), value);
+      if (KEY_FUNCTIONS.contains(part.function()) && !part.isCondition()) {
+        knownValues.put(part.key(), value);
       }
     }
-    if (parts.stream().anyMatch(part -> part.word().equals(PUT))) {
-      return ChangePosition.change(revision, seen);
+    if (parts.stream().anyMatch(part -> part.function().equals(PUT))) {
+      return ChangePosition.change(revision, knownValues);
     }
-    return parts.stream().anyMatch(Part::changes)
-        ? ChangePosition.changeOrAfter(revision, seen)
-        : ChangePosition.after(revision, seen);
+    return parts.stream().anyMatch(Step::isUpdate)
+        ? ChangePosition.changeOrAfter(revision, knownValues)
+        : ChangePosition.after(revision, knownValues);
   }
 
   @Override
   public boolean isReadOnly(Call call) {
-    return parts(call).stream().noneMatch(Part::changes);
+    return parts(call).stream().noneMatch(Step::isUpdate);
   }
 
   @Override
   public @Nullable String problem(Call call) {
     if (!call.f().equals(TXN)) {
-      return UnsuitableCallException.unknownFunction(name(), call);
+      return UnsupportedCallException.unknownFunction(name(), call);
     }
-    if (!isFine(call.argument())) {
+    if (!isWellFormed(call.argument())) {
       return "the value of a txn must be a list of [\"get\" | \"put\" | \"delete\" | \"if-value\" |"
           + " \"if-version\" | \"if-mod\", key, value], or of steps for ranges, leases and compaction, not "
           + JsonWriter.toString(call.argument());
@@ -239,42 +240,44 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
     if (call.answer() != Call.Answer.OK) {
       return null;
     }
-    Json answer = elements(call.result()).get(1);
-    return isFine(answer) && isAnswer(parts(answer), parts(call))
+    Json response = elements(call.result()).get(1);
+    return isWellFormed(response) && matchesRequest(parts(response), parts(call))
         ? null
         : "a txn must return the list of its operations with their results, not "
-            + JsonWriter.toString(answer)
+            + JsonWriter.toString(response)
             + " for "
             + JsonWriter.toString(call.argument());
   }
 
-  private static boolean isAnswer(List<Part> answers, List<Part> parts) {
-    return answers.size() == parts.size()
+  private static boolean matchesRequest(List<Step> responses, List<Step> parts) {
+    return responses.size() == parts.size()
         && IntStream.range(0, parts.size())
             .allMatch(i ->
-                parts.get(i).word().equals(answers.get(i).word())
-                    && parts.get(i).key().equals(answers.get(i).key()))
-        && branch(answers, tookElse(answers)).stream()
-            .allMatch(answer -> !answer.word().equals(RANGE) || EtcdRange.isResult(answer.value()));
+                parts.get(i).function().equals(responses.get(i).function())
+                    && parts.get(i).key().equals(responses.get(i).key()))
+        && branch(responses, tookElse(responses)).stream()
+            .allMatch(response ->
+                !response.function().equals(RANGE) || EtcdRange.isResult(response.value()));
   }
 
-  private static boolean isFine(Json value) {
+  private static boolean isWellFormed(Json value) {
     return value instanceof Json.Array(List<Json> parts)
         && parts.stream()
             .allMatch(part ->
-                part instanceof Json.Array(List<Json> words)
-                    && words.size() == PARTS
-                    && words.getFirst() instanceof Json.Text(String word)
-                    && switch (word) {
-                      case RANGE -> EtcdRange.isQuery(words.get(1));
-                      case "compact" -> words.get(1) instanceof Json.Int;
-                      default -> WORDS.contains(word) || EtcdRecord.STEPS.contains(word);
+                part instanceof Json.Array(List<Json> fields)
+                    && fields.size() == STEP_LENGTH
+                    && fields.getFirst() instanceof Json.Text(String function)
+                    && switch (function) {
+                      case RANGE -> EtcdRange.isQuery(fields.get(1));
+                      case "compact" -> fields.get(1) instanceof Json.Int;
+                      default ->
+                          KEY_FUNCTIONS.contains(function) || EtcdRecord.STEPS.contains(function);
                     });
   }
 
-  private static boolean holds(Store store, Part part) {
+  private static boolean holds(Store store, Step part) {
     Entry entry = store.entries().get(part.key());
-    return switch (part.word()) {
+    return switch (part.function()) {
       case "if-value" -> part.value().equals(entry == null ? Json.NULL : entry.value());
       case "if-version" -> part.value().equals(Json.of(entry == null ? 0 : entry.version()));
       case "if-mod" -> part.value().equals(Json.of(entry == null ? 0 : entry.modRevision()));
@@ -282,10 +285,10 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
     };
   }
 
-  static boolean isSeen(@Nullable Entry entry, Json seen) {
+  static boolean matchesRead(@Nullable Entry entry, Json readResult) {
     return entry == null
-        ? seen instanceof Json.Null
-        : seen.equals(entry.value()) || entry.equals(entry(seen));
+        ? readResult instanceof Json.Null
+        : readResult.equals(entry.value()) || entry.equals(entry(readResult));
   }
 
   /** Returns the revision in the result of {@code call}, or JSON null if there is none. */
@@ -293,7 +296,7 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
     return call.answer() == Call.Answer.OK ? elements(call.result()).getFirst() : Json.NULL;
   }
 
-  public static List<Part> parts(Call call) {
+  public static List<Step> parts(Call call) {
     return parts(call.argument());
   }
 
@@ -301,26 +304,26 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
    * Returns a transaction's operations with their results, or an empty list unless it completed
    * {@code ok}.
    */
-  static List<Part> answers(Call call) {
+  static List<Step> responses(Call call) {
     return call.answer() == Call.Answer.OK ? parts(elements(call.result()).get(1)) : List.of();
   }
 
-  private static List<Part> parts(Json value) {
-    List<Part> parts = new ArrayList<>();
+  private static List<Step> parts(Json value) {
+    List<Step> parts = new ArrayList<>();
     for (Json step : elements(value)) {
-      List<Json> words = elements(step);
-      parts.add(new Part(((Json.Text) words.get(0)).value(), words.get(1), words.get(2)));
+      List<Json> fields = elements(step);
+      parts.add(new Step(((Json.Text) fields.get(0)).value(), fields.get(1), fields.get(2)));
     }
     return parts;
   }
 
   /** Parses the result of a get, or returns null if it has no version and revision. */
-  static @Nullable Entry entry(Json seen) {
-    return seen instanceof Json.Array(List<Json> words)
-            && words.size() == PARTS
-            && words.get(1) instanceof Json.Int(long version)
-            && words.get(2) instanceof Json.Int(long modRevision)
-        ? new Entry(words.getFirst(), version, modRevision)
+  static @Nullable Entry entry(Json readResult) {
+    return readResult instanceof Json.Array(List<Json> fields)
+            && fields.size() == STEP_LENGTH
+            && fields.get(1) instanceof Json.Int(long version)
+            && fields.get(2) instanceof Json.Int(long modRevision)
+        ? new Entry(fields.getFirst(), version, modRevision)
         : null;
   }
 
@@ -341,51 +344,54 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
 
     private final EtcdKv model;
     private final boolean observesCompaction;
-    private final Map<Json, Call> makers = new HashMap<>();
+    private final Map<Json, Call> writerByRevision = new HashMap<>();
 
     /**
      * The results of gets, by revision and then by key. Those with an unknown revision are stored
      * under JSON null.
      */
-    private final Map<Json, Map<Json, Json>> found = new HashMap<>();
+    private final Map<Json, Map<Json, Json>> readsByRevision = new HashMap<>();
 
     /** The ranges with their results, by the revision that they read. */
-    private final Map<Json, List<Part>> ranges = new HashMap<>();
+    private final Map<Json, List<Step>> ranges = new HashMap<>();
 
     SpecializedStore(EtcdKv model, List<Call> calls) {
       this.model = model;
       observesCompaction =
           calls.stream()
-              .flatMap(call -> answers(call).stream())
-              .anyMatch(answer -> answer.value().equals(EtcdTransaction.COMPACTED));
-      Set<Json> put = new HashSet<>();
-      calls.forEach(call -> parts(call).forEach(part -> put.add(part.value())));
+              .flatMap(call -> responses(call).stream())
+              .anyMatch(response -> response.value().equals(EtcdTransaction.COMPACTED));
+      Set<Json> writtenValues = new HashSet<>();
+      calls.forEach(call -> parts(call).forEach(part -> writtenValues.add(part.value())));
       for (Call call : calls) {
         Json reported = revision(call);
-        List<Part> all = answers(call);
-        List<Part> executed = branch(all, tookElse(all));
-        boolean onlyReads = executed.stream().noneMatch(Part::changes);
-        for (Part answer : executed) {
-          if (answer.word().equals(RANGE) && answer.value() instanceof Json.Obj) {
-            long old = EtcdRange.of(answer.key()).revision();
-            if (old > 0 || onlyReads) {
+        List<Step> all = responses(call);
+        List<Step> executed = branch(all, tookElse(all));
+        boolean onlyReads = executed.stream().noneMatch(Step::isUpdate);
+        for (Step response : executed) {
+          if (response.function().equals(RANGE) && response.value() instanceof Json.Obj) {
+            long readRevision = EtcdRange.of(response.key()).revision();
+            if (readRevision > 0 || onlyReads) {
               ranges
-                  .computeIfAbsent(old > 0 ? Json.of(old) : reported, unused -> new ArrayList<>())
-                  .add(answer);
+                  .computeIfAbsent(
+                      readRevision > 0 ? Json.of(readRevision) : reported,
+                      unused -> new ArrayList<>())
+                  .add(response);
             }
           }
         }
-        if (executed.stream().anyMatch(part -> part.word().equals(PUT))) {
-          makers.put(reported, call);
+        if (executed.stream().anyMatch(part -> part.function().equals(PUT))) {
+          writerByRevision.put(reported, call);
         } else if (onlyReads) {
           executed.stream()
-              .filter(answer -> answer.word().equals(GET))
-              .forEach(answer -> {
-                found(reported, answer);
+              .filter(response -> response.function().equals(GET))
+              .forEach(response -> {
+                recordRead(reported, response);
                 // The result may be a stored list value rather than a value with version and
                 // revision.
-                Entry entry = put.contains(answer.value()) ? null : entry(answer.value());
-                found(entry == null ? Json.NULL : Json.of(entry.modRevision()), answer);
+                Entry entry =
+                    writtenValues.contains(response.value()) ? null : entry(response.value());
+                recordRead(entry == null ? Json.NULL : Json.of(entry.modRevision()), response);
               });
         }
       }
@@ -402,15 +408,18 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
       }
       return parts(call).stream()
           .allMatch(part ->
-              part.word().equals(REVOKE) || (part.word().equals("compact") && !observesCompaction));
+              part.function().equals(REVOKE)
+                  || (part.function().equals("compact") && !observesCompaction));
     }
 
-    private void found(Json revision, Part answer) {
-      found.computeIfAbsent(revision, unused -> new HashMap<>()).put(answer.key(), answer.value());
+    private void recordRead(Json revision, Step response) {
+      readsByRevision
+          .computeIfAbsent(revision, unused -> new HashMap<>())
+          .put(response.key(), response.value());
     }
 
     @Override
-    public EtcdKv model() {
+    public EtcdKv delegate() {
       return model;
     }
 
@@ -421,17 +430,17 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
 
     @Override
     public @Nullable Store step(Store store, Call call) {
-      Store after = EtcdKv.step(store, call, /* keepsPast= */ false);
+      Store after = EtcdKv.step(store, call, /* keepsUndoLog= */ false);
       if (after == null || after.revision() == store.revision()) {
         return after != null && onlyRestricts(call) ? null : after;
       }
       Json revision = Json.of(after.revision());
-      return makers.getOrDefault(revision, call).equals(call)
+      return writerByRevision.getOrDefault(revision, call).equals(call)
               && ranges.getOrDefault(revision, List.of()).stream()
                   .allMatch(
                       range -> EtcdRange.of(range.key()).returns(after.entries(), range.value()))
-              && found.getOrDefault(revision, Map.of()).entrySet().stream()
-                  .allMatch(one -> isSeen(after.entries().get(one.getKey()), one.getValue()))
+              && readsByRevision.getOrDefault(revision, Map.of()).entrySet().stream()
+                  .allMatch(one -> matchesRead(after.entries().get(one.getKey()), one.getValue()))
           ? after
           : null;
     }

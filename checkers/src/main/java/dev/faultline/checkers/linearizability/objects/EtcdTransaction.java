@@ -2,7 +2,7 @@ package dev.faultline.checkers.linearizability.objects;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.objects.EtcdKv.Entry;
-import dev.faultline.checkers.linearizability.objects.EtcdKv.Part;
+import dev.faultline.checkers.linearizability.objects.EtcdKv.Step;
 import dev.faultline.checkers.linearizability.objects.EtcdKv.Store;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,7 +19,7 @@ final class EtcdTransaction {
   private static final Json FUTURE = Json.of("future");
 
   private final Store before;
-  private final boolean keepsPast;
+  private final boolean keepsUndoLog;
   private Map<Json, Entry> entries;
   private Map<Json, Json> leases;
   private Set<Json> revoked;
@@ -28,12 +28,12 @@ final class EtcdTransaction {
   private boolean changed;
 
   /**
-   * Begins a transaction. Unless {@code keepsPast} is set, the caller must verify the keys read at
-   * old revisions.
+   * Begins a transaction. Unless {@code keepsUndoLog} is set, the caller must verify the keys read
+   * at old revisions.
    */
-  EtcdTransaction(Store before, boolean keepsPast) {
+  EtcdTransaction(Store before, boolean keepsUndoLog) {
     this.before = before;
-    this.keepsPast = keepsPast;
+    this.keepsUndoLog = keepsUndoLog;
     entries = before.entries();
     leases = before.leases();
     revoked = before.revoked();
@@ -45,12 +45,12 @@ final class EtcdTransaction {
    * Applies {@code step}, and returns whether it can return {@code result}, which is null if
    * unknown.
    */
-  boolean apply(Part step, @Nullable Json result) {
+  boolean apply(Step step, @Nullable Json result) {
     Json key = step.key();
     Entry entry = entries.get(key);
-    switch (step.word()) {
+    switch (step.function()) {
       case EtcdKv.GET -> {
-        return result == null || EtcdKv.isSeen(entry, result);
+        return result == null || EtcdKv.matchesRead(entry, result);
       }
       case EtcdKv.RANGE -> {
         return result == null || canReturn(EtcdRange.of(key), result);
@@ -127,7 +127,7 @@ final class EtcdTransaction {
     if (revision <= 1) {
       return range.returns(revision == 1 ? Map.of() : entries, result);
     }
-    return !keepsPast || range.returns(EtcdUndoLog.entriesAt(before, revision), result);
+    return !keepsUndoLog || range.returns(EtcdUndoLog.entriesAt(before, revision), result);
   }
 
   /** Writes or deletes {@code key}, which also detaches it from its lease. */
@@ -137,7 +137,7 @@ final class EtcdTransaction {
       changed = true;
     }
     Entry old = entry == null ? entries.remove(key) : entries.put(key, entry);
-    if (keepsPast) {
+    if (keepsUndoLog) {
       undoLog = new EtcdUndoLog(before.revision() + 1, key, old, undoLog);
     }
     if (leases.containsKey(key)) {

@@ -44,9 +44,9 @@ public record FencedLock() implements Lock<FencedLock.State> {
   @Override
   public Call normalize(Call call, int process) {
     boolean releases = call.f().equals(RELEASE);
-    Json carrier = releases ? call.argument() : call.result();
-    Json token = FencingToken.in(carrier);
-    if (carrier instanceof Json.Int || token == null) {
+    Json tokenSource = releases ? call.argument() : call.result();
+    Json token = FencingToken.extract(tokenSource);
+    if (tokenSource instanceof Json.Int || token == null) {
       return call;
     }
     return releases
@@ -70,7 +70,7 @@ public record FencedLock() implements Lock<FencedLock.State> {
   @Override
   public @Nullable State step(State state, Call call) {
     if (call.f().equals(RELEASE)) {
-      return state.held() ? released(state, call) : null;
+      return state.held() ? afterRelease(state, call) : null;
     }
     if (state.held()) {
       return null;
@@ -81,7 +81,7 @@ public record FencedLock() implements Lock<FencedLock.State> {
     return new State(true, state.token() + 1, false);
   }
 
-  private static @Nullable State released(State state, Call call) {
+  private static @Nullable State afterRelease(State state, Call call) {
     if (!(call.argument() instanceof Json.Int(long token))) {
       return new State(false, state.token(), state.exact());
     }
@@ -97,12 +97,12 @@ public record FencedLock() implements Lock<FencedLock.State> {
   @Override
   public Conclusion decide(Operations operations) {
     Conclusion byToken = new ChangeOrder(FencedLock::position).decide(operations);
-    Conclusion anyToken =
+    Conclusion asMutex =
         byToken instanceof Contradiction ? byToken : new LockOrder(operations, 1).decide();
-    return anyToken instanceof Ordered(Supplier<int[]> order)
-            && !operations.isOrder(order.get(), operations.limits())
+    return asMutex instanceof Ordered(Supplier<int[]> order)
+            && !operations.isLinearization(order.get(), operations.limits())
         ? UNDECIDED
-        : anyToken;
+        : asMutex;
   }
 
   @Override

@@ -8,8 +8,8 @@ import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm.Contrad
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm.Ordered;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.OperationFormatter;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.Wording;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -69,49 +69,52 @@ final class FifoOrder {
    * For each put, the invocation of its take; {@code lastTake} holds the latest possible
    * linearization point of that take.
    */
-  private final int[] firstTake;
+  private final int[] earliestTakePoint;
 
-  private final int[] lastTake;
-  private boolean anyLost;
+  private final int[] latestTakePoint;
+  private boolean hasIndeterminateTake;
 
   FifoOrder(Operations operations, Sequence model) {
     this.operations = operations;
     partner = new int[operations.size()];
-    firstTake = new int[partner.length];
-    lastTake = new int[partner.length];
+    earliestTakePoint = new int[partner.length];
+    latestTakePoint = new int[partner.length];
     puts = new boolean[partner.length];
     for (int i = 0; i < puts.length; i++) {
       puts[i] = operations.callOf(i).f().equals(model.put());
     }
     Arrays.fill(partner, NONE);
-    Arrays.fill(firstTake, Operation.NEVER);
-    Arrays.fill(lastTake, Operation.NEVER);
-    Map<Json, Deque<Integer>> open = new HashMap<>();
+    Arrays.fill(earliestTakePoint, Operation.NEVER);
+    Arrays.fill(latestTakePoint, Operation.NEVER);
+    Map<Json, Deque<Integer>> putsByValue = new HashMap<>();
     for (int event : operations.events()) {
       int i = event >> 1;
       Json value = value(i);
       if (isPut(i) && !Operations.isCompletion(event)) {
-        if (value instanceof Json.Null || open.containsKey(value)) {
+        if (value instanceof Json.Null || putsByValue.containsKey(value)) {
           repeated.add(value); // Null is ambiguous with the result of a take on an empty queue.
         }
-        open.computeIfAbsent(value, unused -> new ArrayDeque<>()).add(i);
+        putsByValue.computeIfAbsent(value, unused -> new ArrayDeque<>()).add(i);
       } else if (!isPut(i) && Operations.isCompletion(event) && !(value instanceof Json.Null)) {
-        pair(open.getOrDefault(value, new ArrayDeque<>()).remove(), i, operations.completion(i));
+        pair(
+            putsByValue.getOrDefault(value, new ArrayDeque<>()).remove(),
+            i,
+            operations.completion(i));
       }
-      anyLost |= !isPut(i) && operations.isIndeterminate(i);
+      hasIndeterminateTake |= !isPut(i) && operations.isIndeterminate(i);
     }
   }
 
   private void pair(int put, int take, int last) {
     partner[put] = take;
     partner[take] = put;
-    firstTake[put] = operations.invocation(take);
-    lastTake[put] = last;
+    earliestTakePoint[put] = operations.invocation(take);
+    latestTakePoint[put] = last;
   }
 
   /** Returns all operations except those on values that are enqueued more than once or are null. */
   int[] withoutRepeated() {
-    return all(i -> isLostTake(i) || !repeated.contains(value(i))).toArray();
+    return matching(i -> isIndeterminateTake(i) || !repeated.contains(value(i))).toArray();
   }
 
   private boolean isPut(int operation) {
@@ -123,65 +126,71 @@ final class FifoOrder {
     return isPut(operation) ? call.argument() : call.result();
   }
 
-  private boolean isLostTake(int operation) {
+  private boolean isIndeterminateTake(int operation) {
     return operation != NONE && !isPut(operation) && operations.isIndeterminate(operation);
   }
 
   Conclusion decide() {
-    Conclusion tooFew = anyLost ? lend() : null;
-    return tooFew == null ? order() : tooFew;
+    Conclusion failure = hasIndeterminateTake ? assignIndeterminateTakes() : null;
+    return failure == null ? order() : failure;
   }
 
   /**
    * Assigns indeterminate takes to values that must have left the queue. Returns null on success,
    * and a contradiction or an undecided result if there are too few.
    */
-  private @Nullable Conclusion lend() {
+  private @Nullable Conclusion assignIndeterminateTakes() {
     Deque<Integer> takes = new ArrayDeque<>();
-    Deque<Integer> left = new ArrayDeque<>();
-    Deque<Integer> foundNothing = new ArrayDeque<>();
+    Deque<Integer> unmatchedPuts = new ArrayDeque<>();
+    Deque<Integer> emptyTakes = new ArrayDeque<>();
     Set<Integer> evidence = new LinkedHashSet<>();
     boolean isProof = true;
-    int inside = 0;
+    int queued = 0;
     for (int event : operations.events()) {
       int i = event >> 1;
       boolean completes = Operations.isCompletion(event);
       int now = completes ? operations.completion(i) : operations.invocation(i);
       if (isPut(i) && completes) {
-        inside += partner[i] != NONE && firstTake[i] > now ? 1 : 0;
+        queued += partner[i] != NONE && earliestTakePoint[i] > now ? 1 : 0;
         if (partner[i] == NONE) {
-          left.add(i);
+          unmatchedPuts.add(i);
         }
-      } else if (isLostTake(i)) {
+      } else if (isIndeterminateTake(i)) {
         takes.add(i);
-      } else if (!completes && !isPut(i) && !isTaken(i)) {
-        foundNothing.add(i);
+      } else if (!completes && !isPut(i) && !isPaired(i)) {
+        emptyTakes.add(i);
       } else if (!completes && !isPut(i)) {
-        inside -= operations.completion(partner[i]) < now ? 1 : 0;
+        queued -= operations.completion(partner[i]) < now ? 1 : 0;
       }
-      int reason = NONE;
-      int due = 0;
-      if (completes && !isPut(i) && (isTaken(i) || foundNothing.remove((Integer) i))) {
-        int came = operations.invocation(isTaken(i) ? partner[i] : i);
-        due = (int) left.stream().takeWhile(one -> operations.completion(one) < came).count();
-        reason = i;
-      } else if (inside == 0 && !foundNothing.isEmpty() && left.size() <= takes.size()) {
-        due = left.size();
-        reason = foundNothing.getFirst();
-        foundNothing.clear();
+      int forcingTake = NONE;
+      int requiredTakes = 0;
+      if (completes && !isPut(i) && (isPaired(i) || emptyTakes.remove((Integer) i))) {
+        int cutoff = operations.invocation(isPaired(i) ? partner[i] : i);
+        requiredTakes =
+            (int)
+                unmatchedPuts.stream()
+                    .takeWhile(one -> operations.completion(one) < cutoff)
+                    .count();
+        forcingTake = i;
+      } else if (queued == 0 && !emptyTakes.isEmpty() && unmatchedPuts.size() <= takes.size()) {
+        requiredTakes = unmatchedPuts.size();
+        forcingTake = emptyTakes.getFirst();
+        emptyTakes.clear();
       }
-      for (; due > 0; due--) {
-        int value = left.remove();
-        isProof &= operations.completion(value) < operations.invocation(reason) || isTaken(reason);
-        evidence.addAll(List.of(value, reason));
-        if (isTaken(reason)) {
-          evidence.add(partner[reason]);
+      for (; requiredTakes > 0; requiredTakes--) {
+        int value = unmatchedPuts.remove();
+        isProof &=
+            operations.completion(value) < operations.invocation(forcingTake)
+                || isPaired(forcingTake);
+        evidence.addAll(List.of(value, forcingTake));
+        if (isPaired(forcingTake)) {
+          evidence.add(partner[forcingTake]);
         }
         if (takes.isEmpty()) {
-          all(this::isLostTake)
-              .filter(lost -> operations.invocation(lost) < now)
+          matching(this::isIndeterminateTake)
+              .filter(take -> operations.invocation(take) < now)
               .forEach(evidence::add);
-          return isProof ? tooFew(evidence, value, reason) : ObjectAlgorithm.UNDECIDED;
+          return isProof ? tooFewTakes(evidence, value, forcingTake) : ObjectAlgorithm.UNDECIDED;
         }
         pair(value, takes.remove(), now);
       }
@@ -193,68 +202,69 @@ final class FifoOrder {
    * Returns the contradiction that no indeterminate take remains to remove {@code value}, which
    * blocks {@code take}.
    */
-  private Contradiction tooFew(Set<Integer> evidence, int value, int take) {
+  private Contradiction tooFewTakes(Set<Integer> evidence, int value, int take) {
     return Contradiction.of(evidence.stream())
         .describedAs(
-            isTaken(take) ? ObjectAnomaly.OVERTAKEN : ObjectAnomaly.NOT_EMPTY,
-            wording ->
-                isTaken(take)
-                    ? tooEarly(wording, value, partner[take])
-                    : neverEmpty(wording, take, evidence.stream().filter(this::isPut).toList()));
+            isPaired(take) ? ObjectAnomaly.OVERTAKEN : ObjectAnomaly.NOT_EMPTY,
+            formatter ->
+                isPaired(take)
+                    ? describeOutOfOrder(formatter, value, partner[take])
+                    : describeNonEmpty(
+                        formatter, take, evidence.stream().filter(this::isPut).toList()));
   }
 
-  private boolean isTaken(int take) {
+  private boolean isPaired(int take) {
     return partner[take] != NONE;
   }
 
-  private IntStream all(IntPredicate which) {
-    return IntStream.range(0, partner.length).filter(which);
+  private IntStream matching(IntPredicate filter) {
+    return IntStream.range(0, partner.length).filter(filter);
   }
 
   private Conclusion order() {
-    Deque<Integer> line = new ArrayDeque<>();
-    BitSet out = new BitSet();
-    List<Integer> putting = new ArrayList<>();
-    List<Integer> foundNothing = new ArrayList<>();
+    Deque<Integer> queue = new ArrayDeque<>();
+    BitSet dequeued = new BitSet();
+    List<Integer> putsInFlight = new ArrayList<>();
+    List<Integer> emptyTakes = new ArrayList<>();
     List<Integer> order = new ArrayList<>(partner.length);
     for (int event : operations.events()) {
       int i = event >> 1;
       boolean completes = Operations.isCompletion(event);
       int now = completes ? operations.completion(i) : operations.invocation(i);
       if (!completes && isPut(i) && (partner[i] != NONE || !operations.isIndeterminate(i))) {
-        putting.add(i);
-      } else if (!completes && !isPut(i) && partner[i] == NONE && !isLostTake(i)) {
-        foundNothing.add(i);
+        putsInFlight.add(i);
+      } else if (!completes && !isPut(i) && partner[i] == NONE && !isIndeterminateTake(i)) {
+        emptyTakes.add(i);
       }
       int put = !completes ? NONE : isPut(i) ? i : partner[i];
-      if (putting.contains(put)) {
+      if (putsInFlight.contains(put)) {
         List<Integer> first =
-            putting.stream()
-                .filter(other -> other != put && lastTake[other] < firstTake[put])
-                .sorted(Comparator.comparingInt(other -> lastTake[other]))
+            putsInFlight.stream()
+                .filter(other -> other != put && latestTakePoint[other] < earliestTakePoint[put])
+                .sorted(Comparator.comparingInt(other -> latestTakePoint[other]))
                 .toList();
         for (int next : first) {
-          line.add(next);
+          queue.add(next);
           order.add(next);
         }
-        line.add(put);
+        queue.add(put);
         order.add(put);
-        putting.removeIf(other -> other == put || first.contains(other));
+        putsInFlight.removeIf(other -> other == put || first.contains(other));
       }
-      while (!line.isEmpty() && firstTake[line.getFirst()] <= now) {
-        out.set(line.getFirst());
-        order.add(partner[line.remove()]);
+      while (!queue.isEmpty() && earliestTakePoint[queue.getFirst()] <= now) {
+        dequeued.set(queue.getFirst());
+        order.add(partner[queue.remove()]);
       }
-      if (line.isEmpty()) {
-        order.addAll(foundNothing);
-        foundNothing.clear();
+      if (queue.isEmpty()) {
+        order.addAll(emptyTakes);
+        emptyTakes.clear();
       }
-      if (completes && !isPut(i) && (put == NONE ? foundNothing.contains(i) : !out.get(put))) {
-        return put == NONE ? covered(i) : overtaken(put);
+      if (completes && !isPut(i) && (put == NONE ? emptyTakes.contains(i) : !dequeued.get(put))) {
+        return put == NONE ? nonEmptyWitness(i) : outOfOrderWitness(put);
       }
     }
     int[] all = order.stream().mapToInt(one -> one).toArray();
-    return operations.isOrder(all, operations.limits())
+    return operations.isLinearization(all, operations.limits())
         ? new Ordered(() -> all)
         : ObjectAlgorithm.UNDECIDED;
   }
@@ -263,22 +273,26 @@ final class FifoOrder {
    * Returns the latest possible linearization point of {@code put}: its completion, or that of its
    * take if earlier.
    */
-  private int lastPut(int put) {
-    return Math.min(operations.completion(put), lastTake[put]);
+  private int latestPutPoint(int put) {
+    return Math.min(operations.completion(put), latestTakePoint[put]);
   }
 
   /**
-   * Finds a witness of a FIFO violation: a value enqueued before {@code late} but not dequeued
+   * Finds a witness of a FIFO violation: a value enqueued before {@code laterPut} but not dequeued
    * before it.
    */
-  private Conclusion overtaken(int late) {
-    return all(this::isPut)
-        .filter(put -> lastPut(put) < operations.invocation(late))
-        .filter(put -> firstTake[put] > lastTake[late] && !isLostTake(partner[put]))
+  private Conclusion outOfOrderWitness(int laterPut) {
+    return matching(this::isPut)
+        .filter(put -> latestPutPoint(put) < operations.invocation(laterPut))
+        .filter(put ->
+            earliestTakePoint[put] > latestTakePoint[laterPut]
+                && !isIndeterminateTake(partner[put]))
         .mapToObj(put ->
             (Conclusion)
-                witness(List.of(put, late))
-                    .describedAs(ObjectAnomaly.OVERTAKEN, wording -> tooEarly(wording, put, late)))
+                witness(List.of(put, laterPut))
+                    .describedAs(
+                        ObjectAnomaly.OVERTAKEN,
+                        formatter -> describeOutOfOrder(formatter, put, laterPut)))
         .findFirst()
         .orElse(ObjectAlgorithm.UNDECIDED);
   }
@@ -287,59 +301,63 @@ final class FifoOrder {
    * Finds a smallest set of values whose time in the queue covers the whole interval of {@code
    * take}, which found the queue empty.
    */
-  private Conclusion covered(int take) {
+  private Conclusion nonEmptyWitness(int take) {
     List<Integer> cover = new ArrayList<>();
-    int moment = operations.invocation(take);
-    while (moment < operations.completion(take)) {
-      int from = moment;
+    int coveredUntil = operations.invocation(take);
+    while (coveredUntil < operations.completion(take)) {
+      int from = coveredUntil;
       int longest =
-          all(this::isPut)
-              .filter(put -> lastPut(put) < from && firstTake[put] > from)
-              .filter(put -> !anyLost || (partner[put] != NONE && !isLostTake(partner[put])))
+          matching(this::isPut)
+              .filter(put -> latestPutPoint(put) < from && earliestTakePoint[put] > from)
+              .filter(put ->
+                  !hasIndeterminateTake
+                      || (partner[put] != NONE && !isIndeterminateTake(partner[put])))
               .boxed()
-              .max(Comparator.comparingInt(put -> firstTake[put]))
+              .max(Comparator.comparingInt(put -> earliestTakePoint[put]))
               .orElse(NONE);
       if (longest == NONE) {
         return ObjectAlgorithm.UNDECIDED;
       }
       cover.add(longest);
-      moment = firstTake[longest];
+      coveredUntil = earliestTakePoint[longest];
     }
-    List<Integer> inside = List.copyOf(cover);
+    List<Integer> queued = List.copyOf(cover);
     cover.add(take);
     return witness(cover)
-        .describedAs(ObjectAnomaly.NOT_EMPTY, wording -> neverEmpty(wording, take, inside));
+        .describedAs(
+            ObjectAnomaly.NOT_EMPTY, formatter -> describeNonEmpty(formatter, take, queued));
   }
 
   /** Describes a {@code take} that found the queue empty although it held a value throughout. */
-  private String neverEmpty(Wording wording, int take, List<Integer> inside) {
-    String values = inside.stream().sorted().map(this::text).collect(Collectors.joining(", "));
-    return wording.describeAt(operations.invocation(take), "found the queue empty")
-        + (inside.size() == 1
+  private String describeNonEmpty(OperationFormatter formatter, int take, List<Integer> queued) {
+    String values = queued.stream().sorted().map(this::text).collect(Collectors.joining(", "));
+    return formatter.describeAt(operations.invocation(take), "found the queue empty")
+        + (queued.size() == 1
             ? ", but it held " + values + " the whole time"
             : ", but it held at least one of " + values + " the whole time");
   }
 
   /**
-   * Describes that the value of {@code late} was dequeued while the earlier value of {@code put}
-   * was still in the queue.
+   * Describes that the value of {@code laterPut} was dequeued while the earlier value of {@code
+   * put} was still in the queue.
    */
-  private String tooEarly(Wording wording, int put, int late) {
+  private String describeOutOfOrder(OperationFormatter formatter, int put, int laterPut) {
     return "%s, but %s, enqueued %s before %s, was still in the queue"
         .formatted(
-            wording.describeAt(operations.invocation(partner[late]), "dequeued " + text(late)),
+            formatter.describeAt(
+                operations.invocation(partner[laterPut]), "dequeued " + text(laterPut)),
             text(put),
-            wording.between(operations.completion(put), operations.invocation(late)),
-            text(late));
+            formatter.timeBetween(operations.completion(put), operations.invocation(laterPut)),
+            text(laterPut));
   }
 
   private String text(int put) {
-    return Wording.text(value(put));
+    return OperationFormatter.text(value(put));
   }
 
-  private Contradiction witness(List<Integer> some) {
+  private Contradiction witness(List<Integer> indexes) {
     return Contradiction.of(
-        some.stream()
+        indexes.stream()
             .flatMap(one -> partner[one] == NONE ? Stream.of(one) : Stream.of(one, partner[one])));
   }
 }

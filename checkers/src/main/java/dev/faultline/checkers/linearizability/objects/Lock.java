@@ -3,7 +3,7 @@ package dev.faultline.checkers.linearizability.objects;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Refusals;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ interface Lock<S> extends BuiltInModel<S>, ObjectAlgorithm {
    */
   @Override
   default boolean isRefused(Call call) {
-    return Refusals.isNo(call.result());
+    return Refusals.isRefusal(call.result());
   }
 
   @Override
@@ -33,7 +33,7 @@ interface Lock<S> extends BuiltInModel<S>, ObjectAlgorithm {
   default @Nullable String problem(Call call) {
     return switch (call.f()) {
       case ACQUIRE, RELEASE -> null;
-      default -> UnsuitableCallException.unknownFunction(name(), call);
+      default -> UnsupportedCallException.unknownFunction(name(), call);
     };
   }
 }

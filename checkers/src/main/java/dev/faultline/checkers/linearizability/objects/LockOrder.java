@@ -58,11 +58,11 @@ final class LockOrder {
         if (held == (acquires ? permits : 0)) {
           Integer other = inFlight(!acquires).pollFirst();
           if (other == null) {
-            return tooMany(operation);
+            return surplusWitness(operation);
           }
-          place(other);
+          linearize(other);
         }
-        place(operation);
+        linearize(operation);
       }
     }
     return new Ordered(() -> order.stream().mapToInt(operation -> operation).toArray());
@@ -76,7 +76,7 @@ final class LockOrder {
     return acquires ? acquisitions : releases;
   }
 
-  private void place(int operation) {
+  private void linearize(int operation) {
     held += acquires(operation) ? 1 : -1;
     order.add(operation);
   }
@@ -86,29 +86,30 @@ final class LockOrder {
    * {@code blocked}. If the contradiction depends on the initial state, returns all operations
    * linearized so far and {@code blocked}.
    */
-  private Contradiction tooMany(int blocked) {
+  private Contradiction surplusWitness(int blocked) {
     int end = operations.completion(blocked);
     int[] events = operations.events();
-    List<Integer> span = new ArrayList<>();
+    List<Integer> witness = new ArrayList<>();
     for (int i = 0; i < operations.size(); i++) {
       if (acquires(i) != acquires(blocked)
           && operations.invocation(i) < end
           && operations.completion(i) > end) {
-        span.add(i);
+        witness.add(i);
       }
     }
-    int surplus = -span.size();
+    int surplus = -witness.size();
     for (int at = events.length - 1; at >= 0 && surplus <= permits; at--) {
       int operation = events[at] >> 1;
-      boolean alike = acquires(operation) == acquires(blocked);
+      boolean sameKind = acquires(operation) == acquires(blocked);
       // Operations of the same kind must be invoked within the interval; the others need only
       // complete in it.
-      if (operations.completion(operation) <= end && alike != Operations.isCompletion(events[at])) {
-        span.add(operation);
-        surplus += alike ? 1 : -1;
+      if (operations.completion(operation) <= end
+          && sameKind != Operations.isCompletion(events[at])) {
+        witness.add(operation);
+        surplus += sameKind ? 1 : -1;
       }
     }
     return Contradiction.of(
-        surplus > permits ? span.stream() : Stream.concat(order.stream(), Stream.of(blocked)));
+        surplus > permits ? witness.stream() : Stream.concat(order.stream(), Stream.of(blocked)));
   }
 }

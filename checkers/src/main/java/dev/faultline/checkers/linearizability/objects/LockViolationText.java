@@ -3,9 +3,9 @@ package dev.faultline.checkers.linearizability.objects;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.OperationFormatter;
 import dev.faultline.checkers.linearizability.operations.Violation;
 import dev.faultline.checkers.linearizability.operations.Violation.Explanation;
-import dev.faultline.checkers.linearizability.operations.Wording;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -21,13 +21,18 @@ import org.jspecify.annotations.Nullable;
  * kept operations of a violation are not linearizable, so the named holder cannot have released the
  * lock yet.
  *
- * @param lock the noun for what is acquired and released, such as "the lock"
- * @param it the pronoun for later mentions
- * @param taken the phrase for why an acquisition is illegal
- * @param free the phrase for why a release is illegal
+ * @param noun the noun for what is acquired and released, such as "the lock"
+ * @param pronoun the pronoun for later mentions
+ * @param illegalAcquirePhrase the phrase for why an acquisition is illegal
+ * @param illegalReleasePhrase the phrase for why a release is illegal
  * @param hasTokens whether acquisitions return fencing tokens
  */
-record LockViolationText(String lock, String it, String taken, String free, boolean hasTokens) {
+record LockViolationText(
+    String noun,
+    String pronoun,
+    String illegalAcquirePhrase,
+    String illegalReleasePhrase,
+    boolean hasTokens) {
 
   /**
    * With this many other operations or more, the message gives their count instead of listing them.
@@ -36,38 +41,43 @@ record LockViolationText(String lock, String it, String taken, String free, bool
 
   static final LockViolationText FENCED = ofLock("when it was free", true);
 
-  private static LockViolationText ofLock(String free, boolean hasTokens) {
-    return new LockViolationText("the lock", "it", "when it was not free", free, hasTokens);
+  private static LockViolationText ofLock(String illegalReleasePhrase, boolean hasTokens) {
+    return new LockViolationText(
+        "the lock", "it", "when it was not free", illegalReleasePhrase, hasTokens);
   }
 
-  static LockViolationText of(Semaphore lock) {
-    boolean isOne = lock.permits() == 1 || (lock.dependsOnProcess() && lock.owners() == 1);
-    if (isOne) {
-      return ofLock(lock.dependsOnProcess() ? "without holding it" : "when it was free", false);
+  static LockViolationText of(Semaphore semaphore) {
+    boolean isMutex =
+        semaphore.permits() == 1 || (semaphore.dependsOnProcess() && semaphore.maxOwners() == 1);
+    if (isMutex) {
+      return ofLock(
+          semaphore.dependsOnProcess() ? "without holding it" : "when it was free", false);
     }
-    String free = lock.dependsOnProcess() ? "without holding one" : "when none was held";
-    return new LockViolationText("a permit", "one", "when none was left", free, false);
+    String illegalReleasePhrase =
+        semaphore.dependsOnProcess() ? "without holding one" : "when none was held";
+    return new LockViolationText(
+        "a permit", "one", "when none was left", illegalReleasePhrase, false);
   }
 
   Optional<Explanation> explain(Violation violation) {
-    Operation blocked = last(violation);
+    Operation blocked = culprit(violation);
     List<Operation> others =
-        violation.kept().stream().filter(other -> !other.equals(blocked)).toList();
+        violation.counterexample().stream().filter(other -> !other.equals(blocked)).toList();
     boolean isHeld =
         others.size() == 1
             && acquires(others.getFirst())
             && others.getFirst().completion() < blocked.completion();
     String circumstances =
-        isHeld ? byHolder(blocked, others.getFirst(), violation.wording()) : null;
+        isHeld ? describeHolder(blocked, others.getFirst(), violation.formatter()) : null;
     if (circumstances == null) {
-      String state = acquires(blocked) ? taken : free;
+      String state = acquires(blocked) ? illegalAcquirePhrase : illegalReleasePhrase;
       circumstances =
-          others.isEmpty() ? state : state + ": " + describe(others, violation.wording());
+          others.isEmpty() ? state : state + ": " + describe(others, violation.formatter());
     }
     return Optional.of(
         new Explanation(
             acquires(blocked) ? ObjectAnomaly.LOCK_NOT_FREE : ObjectAnomaly.LOCK_NOT_HELD,
-            describe(blocked, lock, violation.wording()) + " " + circumstances,
+            describe(blocked, noun, violation.formatter()) + " " + circumstances,
             List.of(),
             blocked));
   }
@@ -76,11 +86,13 @@ record LockViolationText(String lock, String it, String taken, String free, bool
    * Returns the operation to blame: the blocked one, or the last to complete if all are completed
    * acquisitions.
    */
-  private static Operation last(Violation violation) {
-    boolean areAlike =
-        violation.kept().stream().allMatch(each -> acquires(each) && !each.isIndeterminate());
-    return areAlike
-        ? Collections.max(violation.kept(), Comparator.comparingInt(Operation::completion))
+  private static Operation culprit(Violation violation) {
+    boolean allAcquisitions =
+        violation.counterexample().stream()
+            .allMatch(each -> acquires(each) && !each.isIndeterminate());
+    return allAcquisitions
+        ? Collections.max(
+            violation.counterexample(), Comparator.comparingInt(Operation::completion))
         : violation.blocked();
   }
 
@@ -88,37 +100,38 @@ record LockViolationText(String lock, String it, String taken, String free, bool
    * Describes the conflict with the acquisition {@code holder}, or returns null if that does not
    * explain the violation.
    */
-  private @Nullable String byHolder(Operation blocked, Operation holder, Wording wording) {
+  private @Nullable String describeHolder(
+      Operation blocked, Operation holder, OperationFormatter formatter) {
     Long before = token(holder);
     Long after = token(blocked);
     if (before != null && after != null && (!acquires(blocked) || after <= before)) {
-      return (acquires(blocked) ? "after " : "although ") + describe(holder, it, wording);
+      return (acquires(blocked) ? "after " : "although ") + describe(holder, pronoun, formatter);
     }
-    String owner = wording.client(holder.invocation());
-    boolean isSame = owner.equals(wording.client(blocked.invocation()));
+    String owner = formatter.client(holder.invocation());
+    boolean isSame = owner.equals(formatter.client(blocked.invocation()));
     return isSame && !acquires(blocked)
         ? null
         : "while %s had held %s since %s"
-            .formatted(isSame ? "it" : owner, it, wording.moment(holder.completion()));
+            .formatted(isSame ? "it" : owner, pronoun, formatter.timeOf(holder.completion()));
   }
 
-  private String describe(List<Operation> others, Wording wording) {
+  private String describe(List<Operation> others, OperationFormatter formatter) {
     return others.size() >= MAX_LISTED
         ? "no order of these %d operations allows that".formatted(others.size() + 1)
         : others.stream()
-            .map(other -> describe(other, it, wording))
+            .map(other -> describe(other, pronoun, formatter))
             .collect(Collectors.joining(" and "));
   }
 
-  private String describe(Operation operation, String what, Wording wording) {
+  private String describe(Operation operation, String object, OperationFormatter formatter) {
     Long token = token(operation);
-    String named = what + (token == null ? "" : " with token " + token);
+    String phrase = object + (token == null ? "" : " with token " + token);
     if (acquires(operation)) {
       return operation.isIndeterminate()
-          ? wording.describeAt(operation.invocation(), "requested " + named)
-          : wording.describeAt(operation.completion(), "acquired " + named);
+          ? formatter.describeAt(operation.invocation(), "requested " + phrase)
+          : formatter.describeAt(operation.completion(), "acquired " + phrase);
     }
-    return wording.describeAt(operation.invocation(), "released " + named);
+    return formatter.describeAt(operation.invocation(), "released " + phrase);
   }
 
   private static boolean acquires(Operation operation) {

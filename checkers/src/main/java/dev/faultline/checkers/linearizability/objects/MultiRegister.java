@@ -1,10 +1,10 @@
 package dev.faultline.checkers.linearizability.objects;
 
-import dev.faultline.checkers.history.EventWords;
+import dev.faultline.checkers.history.EventSyntax;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json, Json>> {
 
   private static final String TXN = "txn";
-  private static final int PARTS = 3;
+  private static final int STEP_LENGTH = 3;
   private static final Set<String> READS = Set.of("r", "read", "get");
   private static final Set<String> WRITES = Set.of("w", "write");
 
@@ -37,7 +37,7 @@ public record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json,
 
   @Override
   public Call normalize(Call call, int process) {
-    return call.f().equals(TXN) || !isFine(call.argument())
+    return call.f().equals(TXN) || !isWellFormed(call.argument())
         ? call
         : new Call(TXN, call.argument(), call.result(), call.answer());
   }
@@ -46,11 +46,11 @@ public record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json,
   public @Nullable Map<Json, Json> step(Map<Json, Json> state, Call call) {
     Map<Json, Json> after = new HashMap<>(state);
     boolean hasResult = call.answer() == Call.Answer.OK;
-    for (Json part : parts(hasResult ? call.result() : call.argument())) {
-      List<Json> words = ((Json.Array) part).values();
-      Json key = words.get(1);
-      Json value = words.get(2);
-      if (isWrite(words.getFirst())) {
+    for (Json part : steps(hasResult ? call.result() : call.argument())) {
+      List<Json> fields = ((Json.Array) part).values();
+      Json key = fields.get(1);
+      Json value = fields.get(2);
+      if (isWrite(fields.getFirst())) {
         after.put(key, value);
       } else if (hasResult && !after.getOrDefault(key, initialValue).equals(value)) {
         return null;
@@ -61,14 +61,14 @@ public record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json,
 
   @Override
   public boolean isReadOnly(Call call) {
-    return parts(call.argument()).stream()
+    return steps(call.argument()).stream()
         .noneMatch(part -> isWrite(((Json.Array) part).values().getFirst()));
   }
 
   @Override
   public @Nullable Object part(Call call) {
     List<Json> keys =
-        parts(call.argument()).stream()
+        steps(call.argument()).stream()
             .map(part -> ((Json.Array) part).values().get(1))
             .distinct()
             .toList();
@@ -78,9 +78,10 @@ public record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json,
   @Override
   public @Nullable String problem(Call call) {
     if (!call.f().equals(TXN)) {
-      return UnsuitableCallException.unknownFunction(name(), call);
+      return UnsupportedCallException.unknownFunction(name(), call);
     }
-    if (!isFine(call.argument()) || (call.answer() == Call.Answer.OK && !isFine(call.result()))) {
+    if (!isWellFormed(call.argument())
+        || (call.answer() == Call.Answer.OK && !isWellFormed(call.result()))) {
       return "the value of a txn must be a list of [\"r\", key, value] and [\"w\", key, value], not"
           + " "
           + JsonWriter.toString(call.argument());
@@ -88,26 +89,26 @@ public record MultiRegister(Json initialValue) implements BuiltInModel<Map<Json,
     return null;
   }
 
-  private static boolean isFine(Json value) {
-    return value instanceof Json.Array(List<Json> parts)
-        && parts.stream()
+  private static boolean isWellFormed(Json value) {
+    return value instanceof Json.Array(List<Json> steps)
+        && steps.stream()
             .allMatch(part ->
-                part instanceof Json.Array(List<Json> words)
-                    && words.size() == PARTS
-                    && (isWrite(words.getFirst()) || isRead(words.getFirst())));
+                part instanceof Json.Array(List<Json> fields)
+                    && fields.size() == STEP_LENGTH
+                    && (isWrite(fields.getFirst()) || isRead(fields.getFirst())));
   }
 
-  private static List<Json> parts(Json value) {
+  private static List<Json> steps(Json value) {
     return ((Json.Array) value).values();
   }
 
-  private static boolean isWrite(Json word) {
-    return word instanceof Json.Text(String text)
-        && WRITES.contains(EventWords.microOperation(text));
+  private static boolean isWrite(Json function) {
+    return function instanceof Json.Text(String text)
+        && WRITES.contains(EventSyntax.microOperation(text));
   }
 
-  private static boolean isRead(Json word) {
-    return word instanceof Json.Text(String text)
-        && READS.contains(EventWords.microOperation(text));
+  private static boolean isRead(Json function) {
+    return function instanceof Json.Text(String text)
+        && READS.contains(EventSyntax.microOperation(text));
   }
 }

@@ -31,19 +31,20 @@ public record NumberRegister(Counter counter) implements BuiltInModel<Json> {
 
   @Override
   public Call normalize(Call call, int process) {
-    Call known = REGISTER.normalize(call, process);
-    boolean asks = known.f().equals("read");
+    Call normalized = REGISTER.normalize(call, process);
+    boolean isRead = normalized.f().equals("read");
     return new Call(
-        known.f(),
-        asks ? known.argument() : number(known.argument()),
-        known.answer() == Call.Answer.OK
-                && (asks || (isAddition(known) && !(known.result() instanceof Json.Null)))
-            ? number(known.result())
-            : known.result(),
-        known.answer());
+        normalized.f(),
+        isRead ? normalized.argument() : toNumber(normalized.argument()),
+        normalized.answer() == Call.Answer.OK
+                && (isRead
+                    || (isAddition(normalized) && !(normalized.result() instanceof Json.Null)))
+            ? toNumber(normalized.result())
+            : normalized.result(),
+        normalized.answer());
   }
 
-  private static Json number(Json value) {
+  private static Json toNumber(Json value) {
     return switch (value) {
       case Json.Null unused -> Json.of(0);
       case Json.Text(String text) when text.isEmpty() -> Json.of(0);
@@ -51,7 +52,7 @@ public record NumberRegister(Counter counter) implements BuiltInModel<Json> {
           when text.length() <= MAX_DIGITS && text.matches("0|-?[1-9][0-9]*") ->
           Json.of(Long.parseLong(text));
       case Json.Array(List<Json> values) ->
-          new Json.Array(values.stream().map(NumberRegister::number).toList());
+          new Json.Array(values.stream().map(NumberRegister::toNumber).toList());
       default -> value;
     };
   }

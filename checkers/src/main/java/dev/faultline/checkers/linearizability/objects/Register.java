@@ -10,7 +10,7 @@ import dev.faultline.checkers.linearizability.RegisterAccess;
 import dev.faultline.checkers.linearizability.operations.KeyHistory;
 import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Refusals;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * if {@code withCas} is true, {@code cas [expected, new]}.
  *
  * @param initial the initial value
- * @param deleted the value after a deletion
+ * @param deletedValue the value after a deletion
  */
-public record Register(String name, boolean withCas, Json initial, Json deleted)
+public record Register(String name, boolean withCas, Json initial, Json deletedValue)
     implements BuiltInModel<Json> {
 
   private static final String READ = "read";
@@ -41,14 +41,16 @@ public record Register(String name, boolean withCas, Json initial, Json deleted)
 
   @Override
   public Call normalize(Call call, int process) {
-    return call.f().equals(DELETE) ? new Call(WRITE, deleted, call.result(), call.answer()) : call;
+    return call.f().equals(DELETE)
+        ? new Call(WRITE, deletedValue, call.result(), call.answer())
+        : call;
   }
 
   /**
    * A placeholder for an initial value that may differ between keys and is inferred from each key's
    * reads.
    */
-  public static final Json FOUND = new Json.Obj(Map.of("found", Json.NULL));
+  public static final Json INFERRED = new Json.Obj(Map.of("found", Json.NULL));
 
   /**
    * Returns this model specialized to the key whose operations start at {@code invocations}. If the
@@ -60,17 +62,17 @@ public record Register(String name, boolean withCas, Json initial, Json deleted)
    * {@code delete} therefore restores such an initial value, unless some read returned null.
    */
   public Register in(History history, int[] invocations) {
-    if (!initial.equals(FOUND)) {
+    if (!initial.equals(INFERRED)) {
       return initial instanceof Json.Null
               || !deletes(history, invocations)
-              || findsNull(history, invocations)
+              || readsNull(history, invocations)
           ? this
           : new Register(name, withCas, initial, initial);
     }
     KeyHistory recorded = new KeyHistory(history, this, invocations);
     Map<Json, Integer> written = new HashMap<>();
-    List<Operation> finds = new ArrayList<>();
-    int changed = Operation.NEVER;
+    List<Operation> observations = new ArrayList<>();
+    int firstWriteCompletion = Operation.NEVER;
     for (int invocation : invocations) {
       Operation operation = recorded.operation(invocation);
       Call call = operation.call();
@@ -80,18 +82,18 @@ public record Register(String name, boolean withCas, Json initial, Json deleted)
       RegisterAccess access = access(call);
       if (access.leaves() != null) {
         written.putIfAbsent(access.leaves(), invocation);
-        changed = Math.min(changed, operation.completion());
+        firstWriteCompletion = Math.min(firstWriteCompletion, operation.completion());
       }
       if (access.needs() != null && call.answer() == Call.Answer.OK) {
-        finds.add(operation);
+        observations.add(operation);
       }
     }
-    finds.sort(Comparator.comparingInt(Operation::completion));
-    for (Operation find : finds) {
-      Json value = access(find.call()).needs();
+    observations.sort(Comparator.comparingInt(Operation::completion));
+    for (Operation observation : observations) {
+      Json value = access(observation.call()).needs();
       if (value != null
-          && find.invocation() < changed
-          && written.getOrDefault(value, Operation.NEVER) > find.completion()) {
+          && observation.invocation() < firstWriteCompletion
+          && written.getOrDefault(value, Operation.NEVER) > observation.completion()) {
         return new Register(name, withCas, value);
       }
     }
@@ -100,12 +102,12 @@ public record Register(String name, boolean withCas, Json initial, Json deleted)
 
   private static boolean deletes(History history, int[] invocations) {
     return Arrays.stream(invocations)
-        .anyMatch(invocation -> Synonyms.usual(history.f(invocation)).equals(DELETE));
+        .anyMatch(invocation -> Synonyms.canonical(history.f(invocation)).equals(DELETE));
   }
 
-  private static boolean findsNull(History history, int[] invocations) {
+  private static boolean readsNull(History history, int[] invocations) {
     return Arrays.stream(invocations)
-        .filter(invocation -> Synonyms.usual(history.f(invocation)).equals(READ))
+        .filter(invocation -> Synonyms.canonical(history.f(invocation)).equals(READ))
         .map(history::counterpart)
         .anyMatch(end ->
             end >= 0
@@ -132,7 +134,7 @@ public record Register(String name, boolean withCas, Json initial, Json deleted)
 
   @Override
   public boolean isRefused(Call call) {
-    return call.f().equals(CAS) && Refusals.isNo(call.result(), call.argument());
+    return call.f().equals(CAS) && Refusals.isRefusal(call.result(), call.argument());
   }
 
   @Override
@@ -161,13 +163,13 @@ public record Register(String name, boolean withCas, Json initial, Json deleted)
     return switch (call.f()) {
       case READ, WRITE -> null;
       case CAS -> casProblem(call);
-      default -> UnsuitableCallException.unknownFunction(name, call);
+      default -> UnsupportedCallException.unknownFunction(name, call);
     };
   }
 
   private @Nullable String casProblem(Call call) {
     if (!withCas) {
-      return UnsuitableCallException.unknownFunction(name, call);
+      return UnsupportedCallException.unknownFunction(name, call);
     }
     return call.argument() instanceof Json.Array(List<Json> pair) && pair.size() == 2
         ? null

@@ -6,9 +6,9 @@ import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.OperationFormatter;
 import dev.faultline.checkers.linearizability.operations.Violation;
 import dev.faultline.checkers.linearizability.operations.Violation.Explanation;
-import dev.faultline.checkers.linearizability.operations.Wording;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -31,48 +31,48 @@ import org.jspecify.annotations.Nullable;
 public final class RegisterAnomalies {
 
   /** The maximum size of a counterexample to classify. Larger ones match no named anomaly. */
-  private static final int MAX_KEPT = 100;
+  private static final int MAX_COUNTEREXAMPLE_SIZE = 100;
 
   private final Model<?> model;
   private final List<Operation> all;
   private final Violation violation;
-  private final Wording wording;
+  private final OperationFormatter formatter;
   private final Operation blocked;
-  private final Json seen;
+  private final Json observed;
   private final boolean wasInitial;
 
   private RegisterAnomalies(Model<?> model, Violation violation) {
     this.model = model;
     this.violation = violation;
-    all = violation.possible();
-    wording = violation.wording();
+    all = violation.nonFailed();
+    formatter = violation.formatter();
     blocked = violation.blocked();
-    seen = Objects.requireNonNullElse(needs(blocked), Json.NULL);
-    wasInitial = seen.equals(model.initial());
+    observed = Objects.requireNonNullElse(requiredValue(blocked), Json.NULL);
+    wasInitial = observed.equals(model.initial());
   }
 
   /**
    * Returns an explanation for the most specific anomaly that matches {@code violation}, if any.
    */
   public static Optional<Explanation> find(Model<?> model, Violation violation) {
-    return violation.kept().size() > MAX_KEPT
+    return violation.counterexample().size() > MAX_COUNTEREXAMPLE_SIZE
         ? Optional.empty()
         : new RegisterAnomalies(model, violation).find();
   }
 
   private Optional<Explanation> find() {
-    if (needs(blocked) == null) {
-      return forked();
+    if (requiredValue(blocked) == null) {
+      return lostUpdate();
     }
     if (!wasInitial && writersBefore().findAny().isEmpty()) {
-      return failedWrite()
-          .or(this::fromTheFuture)
+      return abortedRead()
+          .or(this::futureRead)
           .or(() ->
               Explanation.of(
                   ObjectAnomaly.GARBAGE_READ,
-                  wording.didAt(blocked) + ", but no client wrote that value"));
+                  formatter.describe(blocked) + ", but no client wrote that value"));
     }
-    return forked().or(() -> overwriter().map(this::missedWrite)).or(this::wentBack);
+    return lostUpdate().or(() -> overwriter().map(this::missedWrite)).or(this::nonMonotonicRead);
   }
 
   /**
@@ -80,63 +80,65 @@ public final class RegisterAnomalies {
    * Neither has to be the blocked operation, which is often a read of a value that one of them
    * wrote.
    */
-  private Optional<Explanation> forked() {
+  private Optional<Explanation> lostUpdate() {
     // The kept operations lack results that arrived after the blocked one completed, so look them
     // up in the full list.
-    Set<Integer> kept =
-        violation.kept().stream().map(Operation::invocation).collect(Collectors.toSet());
+    Set<Integer> counterexample =
+        violation.counterexample().stream().map(Operation::invocation).collect(Collectors.toSet());
     Map<Json, List<Operation>> changes = new LinkedHashMap<>();
     for (Operation operation : all) {
-      Json found = needs(operation);
-      if (kept.contains(operation.invocation())
+      Json found = requiredValue(operation);
+      if (counterexample.contains(operation.invocation())
           && found != null
           && operation.call().answer() == Call.Answer.OK
-          && leaves(operation) != null
-          && !found.equals(leaves(operation))) {
+          && writtenValue(operation) != null
+          && !found.equals(writtenValue(operation))) {
         changes.computeIfAbsent(found, unused -> new ArrayList<>()).add(operation);
       }
     }
     return changes.entrySet().stream()
         .filter(change -> change.getValue().size() > 1)
         .flatMap(change ->
-            forked(change.getKey(), change.getValue().get(0), change.getValue().get(1)).stream())
+            lostUpdate(change.getKey(), change.getValue().get(0), change.getValue().get(1))
+                .stream())
         .findFirst();
   }
 
-  private Optional<Explanation> forked(Json value, Operation first, Operation second) {
-    int over = Math.max(first.completion(), second.completion());
-    List<Operation> writers = writers(value).filter(o -> o.invocation() < over).limit(2).toList();
+  private Optional<Explanation> lostUpdate(Json value, Operation first, Operation second) {
+    int lastCompletion = Math.max(first.completion(), second.completion());
+    List<Operation> writers =
+        writers(value).filter(o -> o.invocation() < lastCompletion).limit(2).toList();
     if (writers.size() + (value.equals(model.initial()) ? 1 : 0) > 1) {
       return Optional.empty();
     }
     String sentence =
         "%s and %s; both succeeded, but %s was %s only once"
             .formatted(
-                wording.didAt(first),
-                wording.didAt(second),
-                wording.register(first),
-                Wording.content(value));
+                formatter.describe(first),
+                formatter.describe(second),
+                formatter.registerName(first),
+                OperationFormatter.formatContent(value));
     Operation later = first.completion() > second.completion() ? first : second;
     return Optional.of(new Explanation(ObjectAnomaly.LOST_UPDATE, sentence, writers, later));
   }
 
   /** Detects an aborted read: the value was written only by an operation that definitely failed. */
-  private Optional<Explanation> failedWrite() {
+  private Optional<Explanation> abortedRead() {
     return violation.failed().stream()
-        .filter(o -> seen.equals(leaves(o)) && o.invocation() < blocked.completion())
+        .filter(o -> observed.equals(writtenValue(o)) && o.invocation() < blocked.completion())
         .max(Comparator.comparingInt(Operation::invocation))
         .map(failed ->
             new Explanation(
                 ObjectAnomaly.ABORTED_READ,
                 "%s, but %s's write of that value %s"
                     .formatted(
-                        wording.didAt(blocked),
-                        wording.client(failed.invocation()),
-                        wording.failed(failed)),
+                        formatter.describe(blocked),
+                        formatter.client(failed.invocation()),
+                        formatter.describeFailure(failed)),
                 List.of(failed)));
   }
 
-  private Optional<Explanation> fromTheFuture() {
+  private Optional<Explanation> futureRead() {
     return writers()
         .min(Comparator.comparingInt(Operation::invocation))
         .map(writer ->
@@ -144,8 +146,8 @@ public final class RegisterAnomalies {
                 ObjectAnomaly.FUTURE_READ,
                 "%s, %s before the first write of that value began"
                     .formatted(
-                        wording.didAt(blocked),
-                        wording.between(blocked.completion(), writer.invocation())),
+                        formatter.describe(blocked),
+                        formatter.timeBetween(blocked.completion(), writer.invocation())),
                 List.of(writer)));
   }
 
@@ -161,29 +163,33 @@ public final class RegisterAnomalies {
             .min()
             .orElse(Integer.MAX_VALUE);
     List<Operation> misses =
-        finders(seen).filter(o -> write.precedes(o) && o.completion() < rewritten).toList();
-    boolean wasRead = finders(valueOf(write)).findAny().isPresent();
+        readers(observed).filter(o -> write.precedes(o) && o.completion() < rewritten).toList();
+    boolean wasRead = readers(valueOf(write)).findAny().isPresent();
     boolean othersMissed = misses.stream().anyMatch(o -> !process(o).equals(process(blocked)));
-    Optional<Operation> again = seenAgain(write).filter(misses::contains);
+    Optional<Operation> nextObservation = observationAfterRevival(write).filter(misses::contains);
     // Earlier releases considered neither nodes nor restarts.
-    ObjectAnomaly formerly =
-        !wasRead && othersMissed && !comesAndGoes(write)
+    ObjectAnomaly legacyKind =
+        !wasRead && othersMissed && !alternates(write)
             ? ObjectAnomaly.LOST_WRITE
-            : again.isPresent() ? ObjectAnomaly.REVIVED_VALUE : ObjectAnomaly.STALE_READ;
+            : nextObservation.isPresent() ? ObjectAnomaly.REVIVED_VALUE : ObjectAnomaly.STALE_READ;
 
     Set<String> nodes = nodesOf(all);
-    Set<String> missing = nodesOf(misses);
+    Set<String> staleNodes = nodesOf(misses);
     // If the history names no nodes, each client may have a replica of its own.
-    boolean allMissed = nodes.isEmpty() ? othersMissed : misses.size() > 1 && missing.equals(nodes);
+    boolean allMissed =
+        nodes.isEmpty() ? othersMissed : misses.size() > 1 && staleNodes.equals(nodes);
     long restarted = restartedSince(write, nodes);
     boolean allRestarted = restarted > 0 && restarted == nodes.size();
-    String sentence = afterAcknowledged(write);
-    if ((allRestarted || (allMissed && (again.isEmpty() || restarted > 0))) && isGone(write)) {
+    String sentence = describeAfterAck(write);
+    if ((allRestarted || (allMissed && (nextObservation.isEmpty() || restarted > 0)))
+        && isNeverObservedAgain(write)) {
       sentence +=
-          ", and no client ever read " + Wording.text(valueOf(write)) + (wasRead ? " again" : "");
-      return new Explanation(ObjectAnomaly.LOST_WRITE, sentence, lastWriter(), null, formerly);
+          ", and no client ever read "
+              + OperationFormatter.text(valueOf(write))
+              + (wasRead ? " again" : "");
+      return new Explanation(ObjectAnomaly.LOST_WRITE, sentence, lastWriter(), null, legacyKind);
     }
-    if (again.isPresent() && missing.size() >= Math.min(2, nodes.size())) {
+    if (nextObservation.isPresent() && staleNodes.size() >= Math.min(2, nodes.size())) {
       List<Operation> writer = lastWriter();
       sentence +=
           ", and later operations saw the old value too; "
@@ -191,37 +197,41 @@ public final class RegisterAnomalies {
                   ? "all earlier writes seem to be lost"
                   : restarted > 0
                       ? "a node had restarted in between"
-                      : wording.written(writer.getFirst()) + " seems to have been applied twice");
-      List<Operation> further = Stream.concat(writer.stream(), again.stream()).toList();
-      return new Explanation(ObjectAnomaly.REVIVED_VALUE, sentence, further, null, formerly);
+                      : formatter.describeWrite(writer.getFirst())
+                          + " seems to have been applied twice");
+      List<Operation> additional =
+          Stream.concat(writer.stream(), nextObservation.stream()).toList();
+      return new Explanation(ObjectAnomaly.REVIVED_VALUE, sentence, additional, null, legacyKind);
     }
-    return new Explanation(ObjectAnomaly.STALE_READ, sentence, lastWriter(), null, formerly);
+    return new Explanation(ObjectAnomaly.STALE_READ, sentence, lastWriter(), null, legacyKind);
   }
 
   /** Returns whether nothing that the blocked operation missed was observed from then on. */
-  private boolean isGone(Operation write) {
+  private boolean isNeverObservedAgain(Operation write) {
     Set<Json> missed =
         all.stream()
             .filter(o ->
-                leaves(o) != null && o.invocation() >= write.invocation() && o.precedes(blocked))
+                writtenValue(o) != null
+                    && o.invocation() >= write.invocation()
+                    && o.precedes(blocked))
             .map(this::valueOf)
             .collect(Collectors.toSet());
-    return !comesAndGoes(blocked)
+    return !alternates(blocked)
         && all.stream()
             .filter(o -> !o.precedes(blocked) && o.call().answer() == Call.Answer.OK)
-            .noneMatch(o -> seesOther(o) && missed.contains(needs(o)));
+            .noneMatch(o -> observesOtherValue(o) && missed.contains(requiredValue(o)));
   }
 
   /** Returns the nodes to which the successful {@code operations} were sent. */
   private Set<String> nodesOf(List<Operation> operations) {
     return operations.stream()
         .filter(o -> o.call().answer() == Call.Answer.OK)
-        .flatMap(o -> Stream.ofNullable(wording.history().node(o.invocation())))
+        .flatMap(o -> Stream.ofNullable(formatter.history().node(o.invocation())))
         .collect(Collectors.toSet());
   }
 
   private long restartedSince(Operation write, Set<String> nodes) {
-    Disruptions faults = Disruptions.of(wording.history());
+    Disruptions faults = Disruptions.of(formatter.history());
     return nodes.stream()
         .filter(node -> faults.mayHaveRestarted(node, write.completion(), blocked.completion()))
         .count();
@@ -231,14 +241,14 @@ public final class RegisterAnomalies {
    * Returns the next observation of {@code seen}, if that value came back and stayed after {@code
    * write} had been observed.
    */
-  private Optional<Operation> seenAgain(Operation write) {
+  private Optional<Operation> observationAfterRevival(Operation write) {
     if (timesWritten() > 1
-        || finders(valueOf(write)).noneMatch(o -> o.precedes(blocked))
-        || finders(valueOf(write)).anyMatch(blocked::precedes)
-        || comesAndGoes(blocked)) {
+        || readers(valueOf(write)).noneMatch(o -> o.precedes(blocked))
+        || readers(valueOf(write)).anyMatch(blocked::precedes)
+        || alternates(blocked)) {
       return Optional.empty();
     }
-    return finders(seen)
+    return readers(observed)
         .filter(blocked::precedes)
         .min(Comparator.comparingInt(Operation::invocation));
   }
@@ -247,46 +257,46 @@ public final class RegisterAnomalies {
    * Returns whether, after {@code since}, another value was observed and then {@code seen} again.
    * That suggests that one node still has the old value, not that the register reverted to it.
    */
-  private boolean comesAndGoes(Operation since) {
+  private boolean alternates(Operation since) {
     int other =
         all.stream()
             .filter(o -> since.precedes(o) && o.call().answer() == Call.Answer.OK)
-            .filter(this::seesOther)
+            .filter(this::observesOtherValue)
             .mapToInt(Operation::completion)
             .min()
             .orElse(Integer.MAX_VALUE);
-    return finders(seen).anyMatch(o -> o.invocation() > other);
+    return readers(observed).anyMatch(o -> o.invocation() > other);
   }
 
   /**
    * Detects a non-monotonic read: a newer value was observed before {@code seen}, which was written
    * only once.
    */
-  private Optional<Explanation> wentBack() {
+  private Optional<Explanation> nonMonotonicRead() {
     if (timesWritten() > 1) {
       return Optional.empty();
     }
-    return violation.kept().stream()
-        .filter(o -> o.precedes(blocked) && seesOther(o) && isOlderThan(o))
+    return violation.counterexample().stream()
+        .filter(o -> o.precedes(blocked) && observesOtherValue(o) && isOlderThan(o))
         .max(Comparator.comparingInt(Operation::completion))
         .map(other ->
             new Explanation(
                 ObjectAnomaly.NONMONOTONIC_READ,
-                after(other, wording.didAt(other)) + ", which is a newer value",
+                describeAfter(other, formatter.describe(other)) + ", which is a newer value",
                 lastWriter()));
   }
 
-  private String afterAcknowledged(Operation write) {
-    return after(write, wording.written(write) + " was acknowledged");
+  private String describeAfterAck(Operation write) {
+    return describeAfter(write, formatter.describeWrite(write) + " was acknowledged");
   }
 
-  private String after(Operation earlier, String what) {
-    String time = wording.between(earlier.completion(), blocked.invocation());
-    return wording.didAt(blocked) + ", " + time + " after " + what;
+  private String describeAfter(Operation earlier, String clause) {
+    String time = formatter.timeBetween(earlier.completion(), blocked.invocation());
+    return formatter.describe(blocked) + ", " + time + " after " + clause;
   }
 
   private String process(Operation operation) {
-    return wording.client(operation.invocation());
+    return formatter.client(operation.invocation());
   }
 
   /**
@@ -299,18 +309,18 @@ public final class RegisterAnomalies {
     int firstSeen =
         timesWritten() > 1
             ? Integer.MAX_VALUE
-            : finders(seen).mapToInt(Operation::completion).min().orElse(Integer.MAX_VALUE);
-    return violation.kept().stream()
-        .filter(o -> leaves(o) != null && !seen.equals(leaves(o)))
+            : readers(observed).mapToInt(Operation::completion).min().orElse(Integer.MAX_VALUE);
+    return violation.counterexample().stream()
+        .filter(o -> writtenValue(o) != null && !observed.equals(writtenValue(o)))
         .filter(o -> o.precedes(blocked))
         .filter(o ->
             firstSeen < o.invocation() || writersBefore().allMatch(writer -> writer.precedes(o)))
         .max(Comparator.comparingInt(Operation::completion));
   }
 
-  private boolean seesOther(Operation operation) {
-    Json found = needs(operation);
-    return found != null && !found.equals(seen) && !seen.equals(leaves(operation));
+  private boolean observesOtherValue(Operation operation) {
+    Json found = requiredValue(operation);
+    return found != null && !found.equals(observed) && !observed.equals(writtenValue(operation));
   }
 
   /**
@@ -320,7 +330,7 @@ public final class RegisterAnomalies {
   private boolean isOlderThan(Operation other) {
     return wasInitial
         || writersBefore().allMatch(writer -> writer.precedes(other))
-        || finders(seen).anyMatch(o -> o.precedes(other));
+        || readers(observed).anyMatch(o -> o.precedes(other));
   }
 
   private long timesWritten() {
@@ -340,27 +350,29 @@ public final class RegisterAnomalies {
   }
 
   private Stream<Operation> writers() {
-    return writers(seen).filter(o -> o.invocation() != blocked.invocation());
+    return writers(observed).filter(o -> o.invocation() != blocked.invocation());
   }
 
   private Stream<Operation> writers(Json value) {
     // A compare-and-set from a value to itself does not count as a write.
-    return all.stream().filter(o -> value.equals(leaves(o)) && !value.equals(needs(o)));
+    return all.stream()
+        .filter(o -> value.equals(writtenValue(o)) && !value.equals(requiredValue(o)));
   }
 
-  private @Nullable Json needs(Operation operation) {
+  private @Nullable Json requiredValue(Operation operation) {
     return operation.access(model).needs();
   }
 
-  private @Nullable Json leaves(Operation operation) {
+  private @Nullable Json writtenValue(Operation operation) {
     return operation.access(model).leaves();
   }
 
-  private Stream<Operation> finders(Json value) {
-    return all.stream().filter(o -> value.equals(needs(o)) && o.call().answer() == Call.Answer.OK);
+  private Stream<Operation> readers(Json value) {
+    return all.stream()
+        .filter(o -> value.equals(requiredValue(o)) && o.call().answer() == Call.Answer.OK);
   }
 
   private Json valueOf(Operation write) {
-    return Objects.requireNonNull(leaves(write));
+    return Objects.requireNonNull(writtenValue(write));
   }
 }

@@ -24,11 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param name the model's name
  * @param dependsOnProcess whether only the owner of a permit may release it, the owner being the
  *     process that acquired it. If false, all processes count as one owner
- * @param owners the maximum number of owners that hold permits at the same time
- * @param holds the maximum number of permits that one owner may hold
+ * @param maxOwners the maximum number of owners that hold permits at the same time
+ * @param maxPerOwner the maximum number of permits that one owner may hold
  * @param permits the total number of permits
  */
-public record Semaphore(String name, boolean dependsOnProcess, int owners, int holds, int permits)
+public record Semaphore(
+    String name, boolean dependsOnProcess, int maxOwners, int maxPerOwner, int permits)
     implements Lock<Map<Json, Integer>> {
 
   public static final int UNLIMITED = Integer.MAX_VALUE;
@@ -82,8 +83,8 @@ public record Semaphore(String name, boolean dependsOnProcess, int owners, int h
       return Collections.unmodifiableMap(after);
     }
     after.put(owner, held + 1);
-    int all = after.values().stream().mapToInt(Integer::intValue).sum();
-    return all <= permits && after.size() <= owners && held < holds
+    int totalHeld = after.values().stream().mapToInt(Integer::intValue).sum();
+    return totalHeld <= permits && after.size() <= maxOwners && held < maxPerOwner
         ? Collections.unmodifiableMap(after)
         : null;
   }
@@ -111,10 +112,10 @@ public record Semaphore(String name, boolean dependsOnProcess, int owners, int h
    * outcome. Otherwise the history is left to the search.
    */
   private Conclusion decideByOwner(Operations operations) {
-    if (!isOneAfterTheOther(operations)) {
+    if (!isSequentialPerOwner(operations)) {
       return UNDECIDED;
     }
-    int[] byMoment =
+    int[] byLinearizationPoint =
         Operations.sorted(
             operations.size(),
             i ->
@@ -122,19 +123,19 @@ public record Semaphore(String name, boolean dependsOnProcess, int owners, int h
                     ? operations.completion(i)
                     : operations.invocation(i));
     IntPredicate lock = operations.space().replay();
-    List<Integer> placed = new ArrayList<>();
-    for (int operation : byMoment) {
+    List<Integer> linearized = new ArrayList<>();
+    for (int operation : byLinearizationPoint) {
       if (lock.test(operations.call(operation))) {
-        placed.add(operation);
+        linearized.add(operation);
       } else if (!operations.isIndeterminate(operation)) {
-        return withHolders(operations, placed, operation);
+        return witnessWithHolders(operations, linearized, operation);
       }
     }
-    return new Ordered(() -> placed.stream().mapToInt(operation -> operation).toArray());
+    return new Ordered(() -> linearized.stream().mapToInt(operation -> operation).toArray());
   }
 
   /** Returns whether every owner invokes an operation only after its previous one has completed. */
-  private static boolean isOneAfterTheOther(Operations operations) {
+  private static boolean isSequentialPerOwner(Operations operations) {
     Map<Json, Integer> busyUntil = new HashMap<>();
     for (int i = 0; i < operations.size(); i++) {
       Integer before = busyUntil.put(operations.callOf(i).argument(), operations.completion(i));
@@ -146,12 +147,13 @@ public record Semaphore(String name, boolean dependsOnProcess, int owners, int h
   }
 
   /**
-   * Returns a witness consisting of the operation that is illegal after those in {@code placed},
-   * and the acquisitions still held at that point.
+   * Returns a witness consisting of the operation that is illegal after those in {@code
+   * linearized}, and the acquisitions still held at that point.
    */
-  private Contradiction withHolders(Operations operations, List<Integer> placed, int impossible) {
+  private Contradiction witnessWithHolders(
+      Operations operations, List<Integer> linearized, int impossible) {
     Map<Json, Deque<Integer>> held = new HashMap<>();
-    for (int operation : placed) {
+    for (int operation : linearized) {
       Call call = operations.callOf(operation);
       Deque<Integer> acquisitions =
           held.computeIfAbsent(call.argument(), unused -> new ArrayDeque<>());
@@ -163,7 +165,9 @@ public record Semaphore(String name, boolean dependsOnProcess, int owners, int h
     }
     // Other holders are irrelevant to an illegal release, unless the lock allows only one owner.
     long relevantCount =
-        operations.callOf(impossible).f().equals(ACQUIRE) ? placed.size() : owners == 1 ? 1 : 0;
+        operations.callOf(impossible).f().equals(ACQUIRE)
+            ? linearized.size()
+            : maxOwners == 1 ? 1 : 0;
     return Contradiction.of(
         Stream.concat(
             held.values().stream().flatMap(Deque::stream).limit(relevantCount),

@@ -5,7 +5,7 @@ import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -20,10 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param name the model's name
  * @param put the function that appends a value
  * @param take the function that removes and returns a value
- * @param fromTheFront whether values are removed from the front (a queue) rather than the end (a
- *     stack)
+ * @param isFifo whether values are removed from the front (a queue) rather than the end (a stack)
  */
-public record Sequence(String name, String put, String take, boolean fromTheFront)
+public record Sequence(String name, String put, String take, boolean isFifo)
     implements BuiltInModel<List<Json>>, ObjectAlgorithm {
 
   public static final Sequence QUEUE = new Sequence("queue", "enqueue", "dequeue", true);
@@ -36,25 +35,25 @@ public record Sequence(String name, String put, String take, boolean fromTheFron
 
   @Override
   public @Nullable List<Json> step(List<Json> state, Call call) {
-    Deque<Json> row = new ArrayDeque<>(state);
-    return takesEffect(row, call) ? List.copyOf(row) : null;
+    Deque<Json> elements = new ArrayDeque<>(state);
+    return tryApply(elements, call) ? List.copyOf(elements) : null;
   }
 
   @Override
-  public Predicate<Call> inPlace() {
-    Deque<Json> row = new ArrayDeque<>();
-    return call -> takesEffect(row, call);
+  public Predicate<Call> newReplayer() {
+    Deque<Json> elements = new ArrayDeque<>();
+    return call -> tryApply(elements, call);
   }
 
-  private boolean takesEffect(Deque<Json> row, Call call) {
+  private boolean tryApply(Deque<Json> elements, Call call) {
     if (call.f().equals(put)) {
-      row.addLast(call.argument());
+      elements.addLast(call.argument());
       return true;
     }
     if (isReadOnly(call)) {
-      return Members.elements(call.result()).equals(List.copyOf(row));
+      return Members.elements(call.result()).equals(List.copyOf(elements));
     }
-    Json taken = fromTheFront ? row.pollFirst() : row.pollLast();
+    Json taken = isFifo ? elements.pollFirst() : elements.pollLast();
     return call.answer() != Call.Answer.OK
         || call.result().equals(taken == null ? Json.NULL : taken);
   }
@@ -71,23 +70,23 @@ public record Sequence(String name, String put, String take, boolean fromTheFron
       return UnorderedQueue.contradictionAmong(updates, operations, this::decide);
     }
     Conclusion inAnyOrder = new UnorderedQueueOrder(put, false).decide(operations);
-    if (inAnyOrder instanceof Contradiction || !fromTheFront) {
+    if (inAnyOrder instanceof Contradiction || !isFifo) {
       return inAnyOrder instanceof Contradiction ? inAnyOrder : UNDECIDED;
     }
-    FifoOrder all = new FifoOrder(operations, this);
-    Conclusion conclusion = all.decide();
-    int[] once = all.withoutRepeated();
-    if (conclusion instanceof Ordered || once.length == operations.size()) {
+    FifoOrder fifo = new FifoOrder(operations, this);
+    Conclusion conclusion = fifo.decide();
+    int[] onUniqueValues = fifo.withoutRepeated();
+    if (conclusion instanceof Ordered || onUniqueValues.length == operations.size()) {
       return conclusion;
     }
     // Removing all operations on one value from a linearization leaves a linearization of the rest.
     return UnorderedQueue.contradictionAmong(
-        once, operations, some -> new FifoOrder(some, this).decide());
+        onUniqueValues, operations, subset -> new FifoOrder(subset, this).decide());
   }
 
   @Override
   public boolean isReadOnly(Call call) {
-    return fromTheFront && UnorderedQueue.isRead(call);
+    return isFifo && UnorderedQueue.isRead(call);
   }
 
   @Override
@@ -98,10 +97,10 @@ public record Sequence(String name, String put, String take, boolean fromTheFron
   @Override
   public @Nullable String problem(Call call) {
     if (isReadOnly(call)) {
-      return UnorderedQueue.problemOfList(call);
+      return UnorderedQueue.validateListResult(call);
     }
     return call.f().equals(put) || call.f().equals(take)
         ? null
-        : UnsuitableCallException.unknownFunction(name, call);
+        : UnsupportedCallException.unknownFunction(name, call);
   }
 }

@@ -6,7 +6,7 @@ import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +35,7 @@ public record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm 
   private static final String DELETE = "delete";
   static final String CONTAINS = "contains";
   static final String READ = "read";
-  private static final Json NONE = new Json.Array(List.of());
+  private static final Json EMPTY = new Json.Array(List.of());
 
   @Override
   public String name() {
@@ -55,25 +55,25 @@ public record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm 
 
   @Override
   public Call normalize(Call call, int process) {
-    boolean findsNothing = call.answer() == Call.Answer.OK && call.result() instanceof Json.Null;
+    boolean returnsNull = call.answer() == Call.Answer.OK && call.result() instanceof Json.Null;
     return switch (call.f()) {
       case WRITE -> new Call(ADD, call.argument(), call.result(), call.answer());
       case DELETE -> new Call(REMOVE, call.argument(), call.result(), call.answer());
-      case READ -> findsNothing ? new Call(READ, call.argument(), NONE, call.answer()) : call;
+      case READ -> returnsNull ? new Call(READ, call.argument(), EMPTY, call.answer()) : call;
       default -> call;
     };
   }
 
   @Override
   public @Nullable Set<Json> step(Set<Json> state, Call call) {
-    if (!isPossible(state, call)) {
+    if (!isLegal(state, call)) {
       return null;
     }
     if (isReadOnly(call) || state.contains(call.argument()) == call.f().equals(ADD)) {
       return state;
     }
     Set<Json> changed = new HashSet<>(state);
-    change(changed, call);
+    apply(changed, call);
     return Collections.unmodifiableSet(changed);
   }
 
@@ -83,12 +83,12 @@ public record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm 
   }
 
   @Override
-  public Predicate<Call> inPlace() {
+  public Predicate<Call> newReplayer() {
     Set<Json> elements = new HashSet<>();
     return call -> {
-      boolean possible = isPossible(elements, call);
-      change(elements, call);
-      return possible;
+      boolean legal = isLegal(elements, call);
+      apply(elements, call);
+      return legal;
     };
   }
 
@@ -116,28 +116,28 @@ public record SetOfValues() implements BuiltInModel<Set<Json>>, ObjectAlgorithm 
           call.answer() != Call.Answer.OK || call.result() instanceof Json.Array
               ? null
               : "a read of a set must return an array, not " + JsonWriter.toString(call.result());
-      default -> UnsuitableCallException.unknownFunction(name(), call);
+      default -> UnsupportedCallException.unknownFunction(name(), call);
     };
   }
 
-  private static boolean isRead(Set<Json> state, Json result) {
+  private static boolean matchesRead(Set<Json> state, Json result) {
     return result instanceof Json.Array(List<Json> elements)
         && elements.size() == state.size()
         && state.containsAll(elements)
         && new HashSet<>(elements).size() == elements.size();
   }
 
-  private static boolean isPossible(Set<Json> state, Call call) {
+  private static boolean isLegal(Set<Json> state, Call call) {
     if (call.f().equals(READ)) {
-      return isRead(state, call.result());
+      return matchesRead(state, call.result());
     }
-    boolean truth = state.contains(call.argument()) != call.f().equals(ADD);
+    boolean expected = state.contains(call.argument()) != call.f().equals(ADD);
     return call.answer() != Call.Answer.OK
         || !(call.result() instanceof Json.Bool(boolean reported))
-        || reported == truth;
+        || reported == expected;
   }
 
-  private static void change(Set<Json> elements, Call call) {
+  private static void apply(Set<Json> elements, Call call) {
     boolean unused =
         switch (call.f()) {
           case ADD -> elements.add(call.argument());

@@ -8,10 +8,10 @@ import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm.Contrad
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm.Ordered;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.OperationFormatter;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.operations.Violation;
 import dev.faultline.checkers.linearizability.operations.Violation.Explanation;
-import dev.faultline.checkers.linearizability.operations.Wording;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -43,10 +43,10 @@ final class SetOrder {
    * The result of a query in flight: either the element that a {@code contains} did not find, or
    * all elements that a read returned.
    */
-  private record Question(int operation, int missed, @Nullable BitSet found, int size) {
+  private record Query(int operation, int explainMissed, @Nullable BitSet found, int size) {
 
     boolean misses(int element) {
-      return found == null ? missed == element : !found.get(element);
+      return found == null ? explainMissed == element : !found.get(element);
     }
   }
 
@@ -72,9 +72,9 @@ final class SetOrder {
   private final Map<Integer, Integer> additions = new HashMap<>();
 
   private final Map<Integer, int[]> causes = new HashMap<>();
-  private final BitSet there = new BitSet();
-  private final BitSet placed = new BitSet();
-  private final List<Question> questions = new ArrayList<>();
+  private final BitSet present = new BitSet();
+  private final BitSet linearized = new BitSet();
+  private final List<Query> queries = new ArrayList<>();
   private final List<Integer> order = new ArrayList<>();
   private int steps;
 
@@ -99,7 +99,7 @@ final class SetOrder {
     }
     try {
       for (int event : operations.events()) {
-        order.see(event >> 1, Operations.isCompletion(event));
+        order.accept(event >> 1, Operations.isCompletion(event));
       }
     } catch (NoOrderException e) {
       return e.contradiction;
@@ -108,63 +108,68 @@ final class SetOrder {
   }
 
   private int number(Json element) {
-    operations.limits().look(steps++); // A single read can be as large as the whole set.
+    operations
+        .limits()
+        .checkPeriodically(steps++); // A single read can be as large as the whole set.
     return numbers.computeIfAbsent(element, unused -> numbers.size());
   }
 
-  private void see(int operation, boolean completes) {
+  private void accept(int operation, boolean completes) {
     Call call = operations.callOf(operation);
     if (!completes) {
       if (call.f().equals(SetOfValues.READ)
           && call.result() instanceof Json.Array(List<Json> elements)) {
         BitSet found = new BitSet();
         elements.forEach(element -> found.set(number(element)));
-        questions.add(new Question(operation, -1, found, elements.size()));
+        queries.add(new Query(operation, -1, found, elements.size()));
       } else if (call.result().equals(Json.of(false))) {
-        questions.add(new Question(operation, number(call.argument()), null, 0));
+        queries.add(new Query(operation, number(call.argument()), null, 0));
       }
       return;
     }
-    questions.stream()
-        .filter(question -> question.operation() == operation)
+    queries.stream()
+        .filter(query -> query.operation() == operation)
         .findFirst()
-        .ifPresent(question -> answer(question, operation));
+        .ifPresent(query -> linearizeQuery(query, operation));
     if (call.f().equals(SetOfValues.ADD) || call.result().equals(Json.of(true))) {
-      add(number(call.argument()), operation, operation);
+      ensureAdded(number(call.argument()), operation, operation);
     }
-    place(operation);
+    linearize(operation);
   }
 
-  private void place(int operation) {
-    if (!placed.get(operation)) {
-      placed.set(operation);
+  private void linearize(int operation) {
+    if (!linearized.get(operation)) {
+      linearized.set(operation);
       order.add(operation);
     }
   }
 
   /**
-   * Ensures that {@code element}, which the operation {@code seer} observed, has been added before
-   * the operation {@code due} completes.
+   * Ensures that {@code element}, which the operation {@code observer} observed, has been added
+   * before the operation {@code completing} completes.
    */
-  private void add(int element, int seer, int due) {
-    if (there.get(element)) {
+  private void ensureAdded(int element, int observer, int completing) {
+    if (present.get(element)) {
       return;
     }
     Integer addition = additions.get(element);
-    if (addition == null || operations.invocation(addition) > operations.completion(due)) {
+    if (addition == null || operations.invocation(addition) > operations.completion(completing)) {
       throw new NoOrderException(
-          (addition == null ? Contradiction.of(seer) : Contradiction.of(seer, due, addition))
-              .explained(violation -> notAdded(violation, seer, due, element)));
+          (addition == null
+                  ? Contradiction.of(observer)
+                  : Contradiction.of(observer, completing, addition))
+              .withExplainer(
+                  violation -> explainNotAdded(violation, observer, completing, element)));
     }
-    questions.stream()
-        .filter(question -> question.misses(element))
-        .sorted(Comparator.comparingInt(Question::size))
+    queries.stream()
+        .filter(query -> query.misses(element))
+        .sorted(Comparator.comparingInt(Query::size))
         .toList()
-        .forEach(question -> answer(question, due));
-    if (!there.get(element)) {
-      there.set(element);
-      causes.put(element, new int[] {seer, due});
-      place(addition);
+        .forEach(query -> linearizeQuery(query, completing));
+    if (!present.get(element)) {
+      present.set(element);
+      causes.put(element, new int[] {observer, completing});
+      linearize(addition);
     }
   }
 
@@ -172,58 +177,62 @@ final class SetOrder {
    * Linearizes a query: adds the elements that it observed, and checks that none that it missed is
    * present.
    */
-  private void answer(Question question, int due) {
-    if (!questions.remove(question)) {
+  private void linearizeQuery(Query query, int completing) {
+    if (!queries.remove(query)) {
       return;
     }
-    int operation = question.operation();
-    int asked = operations.invocation(operation);
-    BitSet found = question.found();
-    int wrong = there.get(Math.max(0, question.missed())) ? question.missed() : -1;
+    int operation = query.operation();
+    int queryInvocation = operations.invocation(operation);
+    BitSet found = query.found();
+    int conflicting = present.get(Math.max(0, query.explainMissed())) ? query.explainMissed() : -1;
     if (found != null) {
-      BitSet more = (BitSet) found.clone();
-      more.andNot(there);
+      BitSet toAdd = (BitSet) found.clone();
+      toAdd.andNot(present);
       // Report errors in the result itself before conflicts with other operations.
-      more.stream()
+      toAdd.stream()
           .filter(element -> !additions.containsKey(element))
-          .forEach(element -> add(element, operation, due));
-      if (found.cardinality() < question.size()) {
+          .forEach(element -> ensureAdded(element, operation, completing));
+      if (found.cardinality() < query.size()) {
         throw new NoOrderException(Contradiction.of(operation)); // A duplicate element.
       }
-      more.stream().forEach(element -> add(element, operation, due));
-      BitSet missed = (BitSet) there.clone();
+      toAdd.stream().forEach(element -> ensureAdded(element, operation, completing));
+      BitSet missed = (BitSet) present.clone();
       missed.andNot(found);
       // An element observed before the query was invoked makes the clearest witness.
-      wrong =
+      conflicting =
           missed.stream()
-              .filter(
-                  one -> operations.completion(Objects.requireNonNull(causes.get(one))[0]) < asked)
+              .filter(one ->
+                  operations.completion(Objects.requireNonNull(causes.get(one))[0])
+                      < queryInvocation)
               .findFirst()
               .orElse(missed.nextSetBit(0));
     }
-    if (wrong >= 0) {
-      int[] cause = causes.getOrDefault(wrong, new int[] {operation, due});
-      int missed = wrong;
+    if (conflicting >= 0) {
+      int[] cause = causes.getOrDefault(conflicting, new int[] {operation, completing});
+      int missed = conflicting;
       throw new NoOrderException(
-          Contradiction.of(cause[0], cause[1], operation, due)
-              .explained(violation -> missed(violation.wording(), cause[0], operation, missed)));
+          Contradiction.of(cause[0], cause[1], operation, completing)
+              .withExplainer(
+                  violation -> explainMissed(violation.formatter(), cause[0], operation, missed)));
     }
-    place(operation);
+    linearize(operation);
   }
 
   /**
-   * Explains that {@code seer} observed an element whose addition was never invoked, or was invoked
-   * only after {@code due} completed.
+   * Explains that {@code observer} observed an element whose addition was never invoked, or was
+   * invoked only after {@code completing} completed.
    */
-  private Optional<Explanation> notAdded(Violation violation, int seer, int due, int element) {
-    Wording wording = violation.wording();
+  private Optional<Explanation> explainNotAdded(
+      Violation violation, int observer, int completing, int element) {
+    OperationFormatter formatter = violation.formatter();
     Json value = value(element);
-    int answered = operations.completion(seer);
+    int observerCompletion = operations.completion(observer);
     String found =
-        wording.describeAt(operations.invocation(seer), "read element " + Wording.text(value))
+        formatter.describeAt(
+                operations.invocation(observer), "read element " + OperationFormatter.text(value))
             + ", ";
     List<Operation> adds =
-        violation.possible().stream()
+        violation.nonFailed().stream()
             .filter(o -> o.call().f().equals(SetOfValues.ADD) && o.call().argument().equals(value))
             .limit(1)
             .toList();
@@ -231,42 +240,49 @@ final class SetOrder {
       return Explanation.of(ObjectAnomaly.GARBAGE_READ, found + "but no client added it");
     }
     int added = adds.getFirst().invocation();
-    return added < answered
-        ? missed(wording, seer, due, element)
+    return added < observerCompletion
+        ? explainMissed(formatter, observer, completing, element)
         : Optional.of(
             new Explanation(
                 ObjectAnomaly.FUTURE_READ,
-                found + wording.between(answered, added) + " before any client began to add it",
+                found
+                    + formatter.timeBetween(observerCompletion, added)
+                    + " before any client began to add it",
                 adds));
   }
 
-  /** Explains that {@code later} missed an element that {@code seer} had observed or added. */
-  private Optional<Explanation> missed(Wording wording, int seer, int later, int element) {
-    int seen = operations.invocation(seer);
-    int asked = operations.invocation(later);
-    String value = Wording.text(value(element));
-    if (operations.completion(seer) < asked) {
-      boolean added = operations.callOf(seer).f().equals(SetOfValues.ADD);
+  /** Explains that {@code later} missed an element that {@code observer} had observed or added. */
+  private Optional<Explanation> explainMissed(
+      OperationFormatter formatter, int observer, int later, int element) {
+    int observerInvocation = operations.invocation(observer);
+    int queryInvocation = operations.invocation(later);
+    String value = OperationFormatter.text(value(element));
+    if (operations.completion(observer) < queryInvocation) {
+      boolean added = operations.callOf(observer).f().equals(SetOfValues.ADD);
       return Explanation.of(
           ObjectAnomaly.MISSING_ELEMENT,
           "%s, %s after %s"
               .formatted(
-                  wording.describeAt(asked, "did not see element " + value),
-                  wording.between(operations.completion(seer), asked),
-                  added ? "its addition was acknowledged" : wording.client(seen) + " saw it"));
+                  formatter.describeAt(queryInvocation, "did not see element " + value),
+                  formatter.timeBetween(operations.completion(observer), queryInvocation),
+                  added
+                      ? "its addition was acknowledged"
+                      : formatter.client(observerInvocation) + " saw it"));
     }
     // A long fork: each of two reads observed an element that the other missed.
-    Set<Json> found = new HashSet<>(elements(seer));
+    Set<Json> found = new HashSet<>(elements(observer));
     return elements(later).stream()
         .filter(other -> !found.isEmpty() && !found.contains(other))
         .findFirst()
-        .map(Wording::text)
+        .map(OperationFormatter::text)
         .flatMap(other -> {
-          String first = wording.describeAt(seen, "saw " + value + " but not " + other);
-          String second = wording.describeAt(asked, "saw " + other + " but not " + value);
+          String first =
+              formatter.describeAt(observerInvocation, "saw " + value + " but not " + other);
+          String second =
+              formatter.describeAt(queryInvocation, "saw " + other + " but not " + value);
           return Explanation.of(
               ObjectAnomaly.LONG_FORK,
-              seer < later ? first + ", and " + second : second + ", and " + first);
+              observer < later ? first + ", and " + second : second + ", and " + first);
         });
   }
 

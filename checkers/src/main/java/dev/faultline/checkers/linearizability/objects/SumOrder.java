@@ -54,16 +54,16 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
     int last = -1;
     boolean complete = true;
     for (int next : order) {
-      if (before(next) < reached) {
+      if (sumBefore(next) < reached) {
         return last < 0 ? ObjectAlgorithm.UNDECIDED : overlap(last, next);
       }
-      complete &= before(next) == reached;
+      complete &= sumBefore(next) == reached;
       reached = sums[next];
       last = next;
     }
     return complete
         ? new Ordered(() -> order.stream().mapToInt(Integer::intValue).toArray())
-        : filled(order);
+        : fillGaps(order);
   }
 
   /**
@@ -76,7 +76,7 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
             .allMatch(i -> hasSum.get(i) || operations.isIndeterminate(i));
   }
 
-  private long before(int operation) {
+  private long sumBefore(int operation) {
     return sums[operation] - amounts[operation];
   }
 
@@ -84,36 +84,38 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
     return Contradiction.of(one, other)
         .describedAs(
             ObjectAnomaly.NO_ORDER,
-            wording ->
+            formatter ->
                 "%s and %s; no order of the operations allows both results"
                     .formatted(
-                        wording.describeAt(operations.invocation(one), saw(one)),
-                        wording.describeAt(operations.invocation(other), saw(other))));
+                        formatter.describeAt(operations.invocation(one), describeRead(one)),
+                        formatter.describeAt(operations.invocation(other), describeRead(other))));
   }
 
-  private String saw(int operation) {
+  private String describeRead(int operation) {
     return "read "
         + sums[operation]
         + (amounts[operation] == 0 ? "" : " after adding " + amounts[operation]);
   }
 
   /** Fills the gaps between the observed sums with indeterminate additions. */
-  private Conclusion filled(List<Integer> order) {
-    int[] free =
+  private Conclusion fillGaps(List<Integer> order) {
+    int[] indeterminate =
         IntStream.range(0, amounts.length).filter(i -> !hasSum.get(i) && amounts[i] > 0).toArray();
-    boolean areAlike = IntStream.of(free).mapToLong(i -> amounts[i]).distinct().count() <= 1;
-    Gaps gaps = new Gaps(amounts);
+    boolean haveEqualAmounts =
+        IntStream.of(indeterminate).mapToLong(i -> amounts[i]).distinct().count() <= 1;
+    AdditionPool pool = new AdditionPool(amounts);
     List<Integer> all = new ArrayList<>();
-    int[] firstOver = firstOver(order);
-    int begun = 0;
+    int[] earliestCompletions = earliestCompletions(order);
+    int invoked = 0;
     long reached = 0;
-    for (int place = 0; place < firstOver.length; place++) {
-      int next = order.get(place);
-      while (begun < free.length && operations.invocation(free[begun]) < firstOver[place]) {
-        gaps.mayUse(free[begun++]);
+    for (int position = 0; position < earliestCompletions.length; position++) {
+      int next = order.get(position);
+      while (invoked < indeterminate.length
+          && operations.invocation(indeterminate[invoked]) < earliestCompletions[position]) {
+        pool.add(indeterminate[invoked++]);
       }
-      if (!gaps.fill(before(next) - reached, all)) {
-        return areAlike ? Contradiction.of() : ObjectAlgorithm.UNDECIDED;
+      if (!pool.fill(sumBefore(next) - reached, all)) {
+        return haveEqualAmounts ? Contradiction.of() : ObjectAlgorithm.UNDECIDED;
       }
       all.add(next);
       reached = sums[next];
@@ -125,18 +127,18 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
    * Returns, for each position in {@code order}, the earliest completion among the operations at or
    * after that position.
    */
-  private int[] firstOver(List<Integer> order) {
+  private int[] earliestCompletions(List<Integer> order) {
     int[] first = new int[order.size()];
-    int over = Integer.MAX_VALUE;
-    for (int place = first.length - 1; place >= 0; place--) {
-      over = Math.min(over, operations.completion(order.get(place)));
-      first[place] = over;
+    int earliest = Integer.MAX_VALUE;
+    for (int position = first.length - 1; position >= 0; position--) {
+      earliest = Math.min(earliest, operations.completion(order.get(position)));
+      first[position] = earliest;
     }
     return first;
   }
 
   /** The pool of unused indeterminate additions, grouped by amount, from which gaps are filled. */
-  private static final class Gaps {
+  private static final class AdditionPool {
 
     private static final int MAX_STEPS = 2_000;
 
@@ -144,11 +146,11 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
     private final Map<Long, Deque<Integer>> unused = new LinkedHashMap<>();
     private int steps;
 
-    Gaps(long[] amounts) {
+    AdditionPool(long[] amounts) {
       this.amounts = amounts;
     }
 
-    void mayUse(int operation) {
+    void add(int operation) {
       unused.computeIfAbsent(amounts[operation], one -> new ArrayDeque<>()).add(operation);
     }
 
@@ -161,28 +163,28 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
         return true;
       }
       // Use the most plentiful amounts first, to save the scarce ones.
-      List<Deque<Integer>> alike =
+      List<Deque<Integer>> groups =
           unused.values().stream()
-              .filter(some -> !some.isEmpty())
+              .filter(group -> !group.isEmpty())
               .sorted(Comparator.<Deque<Integer>>comparingInt(Deque::size).reversed())
               .toList();
       steps = 0;
-      return fill(gap, alike, used);
+      return fill(gap, groups, used);
     }
 
-    private boolean fill(long gap, List<Deque<Integer>> alike, List<Integer> used) {
+    private boolean fill(long gap, List<Deque<Integer>> groups, List<Integer> used) {
       if (gap == 0) {
         return true;
       }
-      if (alike.isEmpty() || ++steps > MAX_STEPS) {
+      if (groups.isEmpty() || ++steps > MAX_STEPS) {
         return false;
       }
-      Deque<Integer> some = alike.getFirst();
-      long amount = amounts[some.element()];
-      for (long count = Math.min(some.size(), gap / amount); count >= 0; count--) {
-        if (fill(gap - count * amount, alike.subList(1, alike.size()), used)) {
+      Deque<Integer> group = groups.getFirst();
+      long amount = amounts[group.element()];
+      for (long count = Math.min(group.size(), gap / amount); count >= 0; count--) {
+        if (fill(gap - count * amount, groups.subList(1, groups.size()), used)) {
           for (long i = 0; i < count; i++) {
-            used.add(some.remove());
+            used.add(group.remove());
           }
           return true;
         }

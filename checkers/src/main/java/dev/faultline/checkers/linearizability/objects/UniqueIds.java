@@ -5,11 +5,11 @@ import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.OperationFormatter;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import dev.faultline.checkers.linearizability.operations.Violation;
 import dev.faultline.checkers.linearizability.operations.Violation.Explanation;
-import dev.faultline.checkers.linearizability.operations.Wording;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,18 +38,18 @@ public record UniqueIds() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
   }
 
   @Override
-  public @Nullable Set<Json> step(Set<Json> given, Call call) {
+  public @Nullable Set<Json> step(Set<Json> issued, Call call) {
     if (isReadOnly(call)) {
-      return given;
+      return issued;
     }
-    Set<Json> after = new HashSet<>(given);
+    Set<Json> after = new HashSet<>(issued);
     return after.add(call.result()) ? Collections.unmodifiableSet(after) : null;
   }
 
   @Override
-  public Predicate<Call> inPlace() {
-    Set<Json> given = new HashSet<>();
-    return call -> isReadOnly(call) || given.add(call.result());
+  public Predicate<Call> newReplayer() {
+    Set<Json> issued = new HashSet<>();
+    return call -> isReadOnly(call) || issued.add(call.result());
   }
 
   /**
@@ -64,7 +64,7 @@ public record UniqueIds() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
   @Override
   public @Nullable String problem(Call call) {
     if (!call.f().equals(GENERATE)) {
-      return UnsuitableCallException.unknownFunction(name(), call);
+      return UnsupportedCallException.unknownFunction(name(), call);
     }
     return call.answer() == Call.Answer.OK && call.result() instanceof Json.Null
         ? "generate must return an ID"
@@ -75,11 +75,11 @@ public record UniqueIds() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
   @Override
   public Conclusion decide(Operations operations) {
     int[] completed = operations.byCompletion();
-    Map<Json, Integer> given = new HashMap<>();
+    Map<Json, Integer> issued = new HashMap<>();
     for (int operation : completed) {
       Call call = operations.callOf(operation);
       Integer other =
-          call.answer() == Call.Answer.OK ? given.putIfAbsent(call.result(), operation) : null;
+          call.answer() == Call.Answer.OK ? issued.putIfAbsent(call.result(), operation) : null;
       if (other != null) {
         return Contradiction.of(other, operation);
       }
@@ -89,9 +89,9 @@ public record UniqueIds() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
 
   @Override
   public Optional<Explanation> explain(Violation violation) {
-    Operation again = violation.blocked();
-    return violation.kept().stream()
-        .filter(other -> !other.equals(again))
+    Operation duplicate = violation.blocked();
+    return violation.counterexample().stream()
+        .filter(other -> !other.equals(duplicate))
         .findFirst()
         .flatMap(first ->
             Explanation.of(
@@ -99,12 +99,13 @@ public record UniqueIds() implements BuiltInModel<Set<Json>>, ObjectAlgorithm {
                 "%s, which %s"
                     .formatted(
                         violation
-                            .wording()
+                            .formatter()
                             .describeAt(
-                                again.completion(),
-                                "received ID " + Wording.text(again.call().result())),
+                                duplicate.completion(),
+                                "received ID "
+                                    + OperationFormatter.text(duplicate.call().result())),
                         violation
-                            .wording()
+                            .formatter()
                             .describeAt(first.completion(), "had already received"))));
   }
 }

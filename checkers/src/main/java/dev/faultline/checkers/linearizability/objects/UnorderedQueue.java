@@ -1,6 +1,6 @@
 package dev.faultline.checkers.linearizability.objects;
 
-import dev.faultline.checkers.Counted;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.json.Members;
@@ -8,10 +8,10 @@ import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.OperationFormatter;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
+import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import dev.faultline.checkers.linearizability.operations.Violation.Explanation;
-import dev.faultline.checkers.linearizability.operations.Wording;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A value may not be dequeued more often than it was enqueued. A {@code dequeue} that returns
  * nothing imposes no constraint, because a message may be in transit to another client. A value
- * that was never dequeued although the queue was drained is lost ({@link #loss}).
+ * that was never dequeued although the queue was drained is lost ({@link #findLoss}).
  *
  * @param redelivers whether delivery is at-least-once: an enqueued value may be dequeued
  *     repeatedly, as when a message that one consumer did not acknowledge is redelivered to another
@@ -74,7 +74,7 @@ public record UnorderedQueue(boolean redelivers)
       after.merge(call.argument(), 1, redelivers ? Math::max : Integer::sum);
       return Collections.unmodifiableMap(after);
     }
-    for (Json value : isRead(call) ? Members.elements(call.result()) : taken(call)) {
+    for (Json value : isRead(call) ? Members.elements(call.result()) : dequeued(call)) {
       if (!after.containsKey(value)) {
         return null;
       }
@@ -102,20 +102,21 @@ public record UnorderedQueue(boolean redelivers)
    */
   static Conclusion contradictionAmong(
       int[] subset, Operations operations, Function<Operations, Conclusion> algorithm) {
-    return algorithm.apply(operations.only(subset)) instanceof Contradiction(var witness, var words)
-        ? new Contradiction(witness.stream().map(i -> subset[i]).toList(), words)
+    return algorithm.apply(operations.subset(subset))
+            instanceof Contradiction(var witness, var explainer)
+        ? new Contradiction(witness.stream().map(i -> subset[i]).toList(), explainer)
         : UNDECIDED;
   }
 
   /** Returns an error message unless {@code call} returned a list or nothing. */
-  static @Nullable String problemOfList(Call call) {
+  static @Nullable String validateListResult(Call call) {
     return call.result() instanceof Json.Array || call.result() instanceof Json.Null
         ? null
         : call.f() + " must return a list, not " + JsonWriter.toString(call.result());
   }
 
   /** Returns the values that {@code call} is known to have dequeued. */
-  static List<Json> taken(Call call) {
+  static List<Json> dequeued(Call call) {
     if (call.f().equals(ENQUEUE) || isRead(call) || call.answer() != Call.Answer.OK) {
       return List.of();
     }
@@ -132,20 +133,20 @@ public record UnorderedQueue(boolean redelivers)
    */
   @Override
   public boolean isReadOnly(Call call) {
-    return !call.f().equals(ENQUEUE) && (redelivers || taken(call).isEmpty());
+    return !call.f().equals(ENQUEUE) && (redelivers || dequeued(call).isEmpty());
   }
 
   @Override
   public boolean isBlind(Call call) {
-    return taken(call).isEmpty() && !isRead(call);
+    return dequeued(call).isEmpty() && !isRead(call);
   }
 
   @Override
   public @Nullable String problem(Call call) {
     return switch (call.f()) {
       case ENQUEUE, DEQUEUE -> null;
-      case DRAIN, READ -> problemOfList(call);
-      default -> UnsuitableCallException.unknownFunction(name(), call);
+      case DRAIN, READ -> validateListResult(call);
+      default -> UnsupportedCallException.unknownFunction(name(), call);
     };
   }
 
@@ -172,64 +173,69 @@ public record UnorderedQueue(boolean redelivers)
    *
    * @param operations all operations that did not definitely fail
    */
-  public static Optional<Explanation> loss(List<Operation> operations, Wording wording) {
+  public static Optional<Explanation> findLoss(
+      List<Operation> operations, OperationFormatter formatter) {
     Operation drain = null;
-    long unanswered = 0;
+    long indeterminateDequeues = 0;
     for (Operation operation : operations) {
       boolean drains = isDrain(operation.call().f());
       if (drains && !operation.isIndeterminate()) {
         drain = operation;
-      } else if (operation.isIndeterminate() && !puts(operation) && !isRead(operation.call())) {
-        unanswered += drains ? Integer.MAX_VALUE : 1;
+      } else if (operation.isIndeterminate()
+          && !isEnqueue(operation)
+          && !isRead(operation.call())) {
+        indeterminateDequeues += drains ? Integer.MAX_VALUE : 1;
       }
     }
-    Map<Json, Integer> left = taken(operations);
+    Map<Json, Integer> unmatchedDequeues = dequeued(operations);
     List<Operation> lost = new ArrayList<>();
     for (Operation put : operations) {
       if (drain != null
-          && puts(put)
+          && isEnqueue(put)
           && put.precedes(drain)
-          && left.merge(put.call().argument(), -1, Integer::sum) < 0) {
+          && unmatchedDequeues.merge(put.call().argument(), -1, Integer::sum) < 0) {
         lost.add(put);
       }
     }
-    return drain == null || lost.size() <= unanswered
+    return drain == null || lost.size() <= indeterminateDequeues
         ? Optional.empty()
-        : Optional.of(explanation(lost, drain, wording));
+        : Optional.of(explanation(lost, drain, formatter));
   }
 
   /** Returns the number of deliveries in excess of one per enqueue. */
   public static long redeliveries(List<Operation> operations) {
-    Map<Json, Integer> surplus = taken(operations);
+    Map<Json, Integer> surplus = dequeued(operations);
     operations.stream()
-        .filter(UnorderedQueue::puts)
+        .filter(UnorderedQueue::isEnqueue)
         .forEach(put -> surplus.merge(put.call().argument(), -1, Integer::sum));
     return surplus.values().stream().mapToLong(count -> Math.max(0, count)).sum();
   }
 
-  private static boolean puts(Operation operation) {
+  private static boolean isEnqueue(Operation operation) {
     return operation.call().f().equals(ENQUEUE);
   }
 
   /** Returns how many times each value was dequeued. */
-  private static Map<Json, Integer> taken(List<Operation> operations) {
-    Map<Json, Integer> taken = new HashMap<>();
+  private static Map<Json, Integer> dequeued(List<Operation> operations) {
+    Map<Json, Integer> dequeued = new HashMap<>();
     for (Operation operation : operations) {
-      taken(operation.call()).forEach(value -> taken.merge(value, 1, Integer::sum));
+      dequeued(operation.call()).forEach(value -> dequeued.merge(value, 1, Integer::sum));
     }
-    return taken;
+    return dequeued;
   }
 
-  private static Explanation explanation(List<Operation> lost, Operation drain, Wording wording) {
+  private static Explanation explanation(
+      List<Operation> lost, Operation drain, OperationFormatter formatter) {
     Operation first = lost.getFirst();
-    String all = lost.size() == 1 ? "" : " (" + Counted.of(lost.size(), "value") + " lost)";
+    String countSuffix = lost.size() == 1 ? "" : " (" + Plurals.of(lost.size(), "value") + " lost)";
     String sentence =
         "%s, but it was never delivered, although %s%s"
             .formatted(
-                wording.describeAt(
-                    first.invocation(), "enqueued " + Wording.text(first.call().argument())),
-                wording.describeAt(drain.invocation(), "drained the queue"),
-                all);
+                formatter.describeAt(
+                    first.invocation(),
+                    "enqueued " + OperationFormatter.text(first.call().argument())),
+                formatter.describeAt(drain.invocation(), "drained the queue"),
+                countSuffix);
     return new Explanation(ObjectAnomaly.NEVER_TAKEN, sentence, List.of(first, drain));
   }
 }

@@ -7,10 +7,10 @@ import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm.Contrad
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm.Ordered;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.OperationFormatter;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.operations.Violation;
 import dev.faultline.checkers.linearizability.operations.Violation.Explanation;
-import dev.faultline.checkers.linearizability.operations.Wording;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -35,20 +35,20 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
         Operations.sorted(
             operations.size(),
             i -> isPut(operations.callOf(i)) ? operations.invocation(i) : operations.completion(i));
-    Map<Json, Integer> inside = new HashMap<>();
+    Map<Json, Integer> queued = new HashMap<>();
     for (int i = 0; i < order.length; i++) {
       Call call = operations.callOf(order[i]);
       if (isPut(call)) {
-        inside.merge(call.argument(), 1, Integer::sum);
+        queued.merge(call.argument(), 1, Integer::sum);
         continue;
       }
-      for (Json value : UnorderedQueue.taken(call)) {
-        if (redelivers ? !inside.containsKey(value) : inside.merge(value, -1, Integer::sum) < 0) {
+      for (Json value : UnorderedQueue.dequeued(call)) {
+        if (redelivers ? !queued.containsKey(value) : queued.merge(value, -1, Integer::sum) < 0) {
           return Contradiction.of(
                   Arrays.stream(order, 0, i + 1)
                       .filter(one -> concerns(operations.callOf(one), value))
                       .toArray())
-              .explained(violation -> explanation(violation, value));
+              .withExplainer(violation -> explanation(violation, value));
         }
       }
     }
@@ -60,7 +60,9 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
   }
 
   private boolean concerns(Call call, Json value) {
-    return isPut(call) ? call.argument().equals(value) : UnorderedQueue.taken(call).contains(value);
+    return isPut(call)
+        ? call.argument().equals(value)
+        : UnorderedQueue.dequeued(call).contains(value);
   }
 
   /**
@@ -68,19 +70,21 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
    */
   private Optional<Explanation> explanation(Violation violation, Json value) {
     Operation blocked = violation.blocked();
-    Wording wording = violation.wording();
-    String took = wording.describeAt(blocked.invocation(), "removed " + Wording.text(value)) + ", ";
-    long puts = violation.kept().stream().filter(o -> isPut(o.call())).count();
+    OperationFormatter formatter = violation.formatter();
+    String clause =
+        formatter.describeAt(blocked.invocation(), "removed " + OperationFormatter.text(value))
+            + ", ";
+    long puts = violation.counterexample().stream().filter(o -> isPut(o.call())).count();
     if (puts > 0) {
       String other =
-          violation.kept().stream()
+          violation.counterexample().stream()
               .filter(o -> !isPut(o.call()) && !o.equals(blocked))
               .findFirst()
-              .map(o -> wording.describeAt(o.invocation(), "had already removed it"))
+              .map(o -> formatter.describeAt(o.invocation(), "had already removed it"))
               .orElse("it was removed more often");
       String times = puts == 1 ? "once" : puts + " times";
       return Explanation.of(
-          ObjectAnomaly.TAKEN_TWICE, took + "but it was added only " + times + " and " + other);
+          ObjectAnomaly.TAKEN_TWICE, clause + "but it was added only " + times + " and " + other);
     }
     return violation.failed().stream()
         .filter(o -> o.invocation() < blocked.completion())
@@ -91,10 +95,13 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
                 ObjectAnomaly.ABORTED_READ,
                 "%sbut its %s by %s %s"
                     .formatted(
-                        took, put, wording.client(failed.invocation()), wording.failed(failed)),
+                        clause,
+                        put,
+                        formatter.client(failed.invocation()),
+                        formatter.describeFailure(failed)),
                 List.of(failed)))
         .or(() ->
             Explanation.of(
-                ObjectAnomaly.GARBAGE_READ, took + "but no client had added it by then"));
+                ObjectAnomaly.GARBAGE_READ, clause + "but no client had added it by then"));
   }
 }

@@ -34,7 +34,7 @@ public record VersionedRegister()
   record State(long version, Json value) {}
 
   @Override
-  public Register model() {
+  public Register delegate() {
     return REGISTER;
   }
 
@@ -69,7 +69,8 @@ public record VersionedRegister()
     State reported = reportedState(call);
     Json value =
         REGISTER.step(
-            state.value(), new Call(call.f(), call.argument(), seen(call), call.answer()));
+            state.value(),
+            new Call(call.f(), call.argument(), unversionedResult(call), call.answer()));
     State next = value == null || isReadOnly(call) ? state : new State(state.version() + 1, value);
     return value != null && (reported == null || reported.version() == next.version())
         ? next
@@ -124,7 +125,7 @@ public record VersionedRegister()
   }
 
   /** Returns the result of {@code call} without its version, which may be null. */
-  private static Json seen(Call call) {
+  private static Json unversionedResult(Call call) {
     return call.result() instanceof Json.Array(List<Json> pair) && pair.size() == 2
         ? pair.get(1)
         : call.result();

@@ -42,12 +42,12 @@ public final class ZoneAlgorithm {
   /**
    * The ID of the initial value's block. Every other block is identified by the index of its write.
    */
-  final int initial;
+  final int initialBlock;
 
   /** The block of each value, {@link #NONE} or {@link #SEVERAL}. */
   final int[] blockOf;
 
-  final boolean[] happened;
+  final boolean[] tookEffect;
   private final int[] firstCompletion;
   final int[] lastInvocation;
 
@@ -58,12 +58,12 @@ public final class ZoneAlgorithm {
     this.space = space;
     this.operations = operations;
     limits = operations.limits();
-    initial = operations.size();
-    blockOf = new int[space.states()];
-    happened = new boolean[initial + 1];
-    firstCompletion = new int[initial + 1];
-    lastInvocation = new int[initial + 1];
-    successor = new int[initial + 1];
+    initialBlock = operations.size();
+    blockOf = new int[space.stateCount()];
+    tookEffect = new boolean[initialBlock + 1];
+    firstCompletion = new int[initialBlock + 1];
+    lastInvocation = new int[initialBlock + 1];
+    successor = new int[initialBlock + 1];
     Arrays.fill(blockOf, NONE);
     Arrays.fill(successor, NONE);
   }
@@ -79,14 +79,14 @@ public final class ZoneAlgorithm {
   }
 
   private ObjectAlgorithm.Conclusion decide() {
-    writers();
-    if (!happenings()) {
+    indexWriters();
+    if (!markEffectiveOperations()) {
       return ObjectAlgorithm.UNDECIDED;
     }
     if (!fillBlocks()) {
       return CONTRADICTION;
     }
-    int[] heads = chains();
+    int[] heads = orderChains();
     if (heads.length == 0) {
       return CONTRADICTION;
     }
@@ -96,13 +96,13 @@ public final class ZoneAlgorithm {
         : ObjectAlgorithm.UNDECIDED;
   }
 
-  private void writers() {
-    blockOf[StateSpace.INITIAL] = initial;
-    for (int i = 0; i < initial; i++) {
-      limits.look(i);
-      int left = left(i);
-      if (left != NONE) {
-        blockOf[left] = blockOf[left] == NONE ? i : SEVERAL;
+  private void indexWriters() {
+    blockOf[StateSpace.INITIAL] = initialBlock;
+    for (int i = 0; i < initialBlock; i++) {
+      limits.checkPeriodically(i);
+      int writtenValue = writtenValue(i);
+      if (writtenValue != NONE) {
+        blockOf[writtenValue] = blockOf[writtenValue] == NONE ? i : SEVERAL;
       }
     }
   }
@@ -111,29 +111,29 @@ public final class ZoneAlgorithm {
    * Marks the operations that must have taken effect. Returns false if an observed value was
    * written more than once.
    */
-  private boolean happenings() {
-    int[] queue = new int[initial + 1];
+  private boolean markEffectiveOperations() {
+    int[] queue = new int[initialBlock + 1];
     int queued = 0;
-    happened[initial] = true;
-    for (int i = 0; i < initial; i++) {
-      limits.look(i);
+    tookEffect[initialBlock] = true;
+    for (int i = 0; i < initialBlock; i++) {
+      limits.checkPeriodically(i);
       if (!operations.isIndeterminate(i)) {
-        happened[i] = true;
+        tookEffect[i] = true;
         queue[queued++] = i;
       }
     }
     for (int next = 0; next < queued; next++) {
-      limits.look(next);
-      int need = needs(queue[next]);
-      if (need == NONE) {
+      limits.checkPeriodically(next);
+      int required = requiredValue(queue[next]);
+      if (required == NONE) {
         continue;
       }
-      int writer = blockOf[need];
+      int writer = blockOf[required];
       if (writer == SEVERAL) {
         return false;
       }
-      if (writer != NONE && !happened[writer]) {
-        happened[writer] = true;
+      if (writer != NONE && !tookEffect[writer]) {
+        tookEffect[writer] = true;
         queue[queued++] = writer;
       }
     }
@@ -145,34 +145,36 @@ public final class ZoneAlgorithm {
    * read of an unwritten value.
    */
   private boolean fillBlocks() {
-    firstCompletion[initial] = NONE;
-    lastInvocation[initial] = NONE;
-    for (int i = 0; i < initial; i++) {
-      limits.look(i);
-      if (left(i) != NONE) {
+    firstCompletion[initialBlock] = NONE;
+    lastInvocation[initialBlock] = NONE;
+    for (int i = 0; i < initialBlock; i++) {
+      limits.checkPeriodically(i);
+      if (writtenValue(i) != NONE) {
         firstCompletion[i] = operations.completion(i);
         lastInvocation[i] = operations.invocation(i);
       }
     }
-    for (int i = 0; i < initial; i++) {
-      limits.look(i);
-      if (happened[i] && needs(i) != NONE && !enters(i, blockOf[needs(i)])) {
+    for (int i = 0; i < initialBlock; i++) {
+      limits.checkPeriodically(i);
+      if (tookEffect[i]
+          && requiredValue(i) != NONE
+          && !tryAddToBlock(i, blockOf[requiredValue(i)])) {
         return false;
       }
     }
     return true;
   }
 
-  private boolean enters(int operation, int block) {
+  private boolean tryAddToBlock(int operation, int block) {
     if (block == NONE) {
       return false;
     }
-    if (left(operation) != NONE) {
+    if (writtenValue(operation) != NONE) {
       boolean free = successor[block] == NONE;
       successor[block] = operation;
       return free;
     }
-    if (block != initial && operations.completion(operation) < operations.invocation(block)) {
+    if (block != initialBlock && operations.completion(operation) < operations.invocation(block)) {
       return false;
     }
     firstCompletion[block] = Math.min(firstCompletion[block], operations.completion(operation));
@@ -184,10 +186,10 @@ public final class ZoneAlgorithm {
    * Returns the first block of each chain in linearization order, or an empty array if no valid
    * order exists.
    */
-  private int[] chains() {
+  private int[] orderChains() {
     int[] heads =
-        IntStream.rangeClosed(0, initial)
-            .filter(i -> i == initial || (isWrite(i) && needs(i) == NONE))
+        IntStream.rangeClosed(0, initialBlock)
+            .filter(i -> i == initialBlock || (isWrite(i) && requiredValue(i) == NONE))
             .toArray();
     int[] first = new int[heads.length];
     int[] last = new int[heads.length];
@@ -196,7 +198,7 @@ public final class ZoneAlgorithm {
       first[i] = Operation.NEVER;
       last[i] = NONE;
       for (int block = heads[i]; block != NONE; block = successor[block]) {
-        limits.look(reached++);
+        limits.checkPeriodically(reached++);
         if (firstCompletion[block] < last[i]) {
           return new int[0];
         }
@@ -204,7 +206,7 @@ public final class ZoneAlgorithm {
         last[i] = Math.max(last[i], lastInvocation[block]);
       }
     }
-    if (reached <= IntStream.range(0, initial).filter(this::isWrite).count()) {
+    if (reached <= IntStream.range(0, initialBlock).filter(this::isWrite).count()) {
       return new int[0]; // A cycle of compare-and-sets is on no chain.
     }
     int[] order = Operations.sorted(heads.length, i -> Math.min(first[i], last[i]));
@@ -219,11 +221,11 @@ public final class ZoneAlgorithm {
   }
 
   private boolean isWrite(int operation) {
-    return happened[operation] && left(operation) != NONE;
+    return tookEffect[operation] && writtenValue(operation) != NONE;
   }
 
   private int[] sequence(int[] heads) {
-    int[] blocks = new int[initial + 1];
+    int[] blocks = new int[initialBlock + 1];
     int count = 0;
     for (int head : heads) {
       for (int block = head; block != NONE; block = successor[block]) {
@@ -233,11 +235,11 @@ public final class ZoneAlgorithm {
     return Arrays.copyOf(blocks, count);
   }
 
-  private int needs(int operation) {
-    return space.needs(operations.call(operation));
+  private int requiredValue(int operation) {
+    return space.requires(operations.call(operation));
   }
 
-  private int left(int operation) {
-    return space.leaves(operations.call(operation));
+  private int writtenValue(int operation) {
+    return space.writes(operations.call(operation));
   }
 }

@@ -11,30 +11,30 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ForwardingModel<S> extends Model<S> {
 
-  Model<?> model();
+  Model<?> delegate();
 
   @Override
   default String name() {
-    return model().name();
+    return delegate().name();
   }
 
   @Override
   default boolean isReadOnly(Call call) {
-    return model().isReadOnly(call);
+    return delegate().isReadOnly(call);
   }
 
   @Override
   default @Nullable String problem(Call call) {
-    return model().problem(call);
+    return delegate().problem(call);
   }
 
   @Override
   default boolean isBlind(Call call) {
-    return model().isBlind(call);
+    return delegate().isBlind(call);
   }
 
   @Override
   default boolean overwrites(Call call) {
-    return model().overwrites(call);
+    return delegate().overwrites(call);
   }
 }

@@ -29,7 +29,7 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
     int[] byAppearance = new int[counts.length]; // Possibly millions of keys.
     int keys = 0;
     for (int i = 0; i < history.size(); i++) {
-      limits.look(i);
+      limits.checkPeriodically(i);
       if (history.type(i) == EventType.INVOKE && counts[history.keyNumber(i)]++ == 0) {
         byAppearance[keys++] = history.keyNumber(i);
       }
@@ -37,7 +37,7 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
     int[][] invocations = new int[counts.length][];
     Arrays.setAll(invocations, key -> new int[counts[key]]);
     for (int i = history.size() - 1; i >= 0; i--) {
-      limits.look(i);
+      limits.checkPeriodically(i);
       if (history.type(i) == EventType.INVOKE) {
         invocations[history.keyNumber(i)][--counts[history.keyNumber(i)]] = i;
       }
@@ -50,17 +50,18 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
   /**
    * Encodes the operations in columnar form, omitting those that do not constrain a linearization.
    *
-   * @throws UnsuitableCallException if the model does not support an operation, even a failed one
+   * @throws UnsupportedCallException if the model does not support an operation, even a failed one
    */
   public Operations encode(Limits limits) {
-    return Operations.of(model, invocations.length, i -> suitable(invocations[i]), limits);
+    return Operations.of(
+        model, invocations.length, i -> validatedOperation(invocations[i]), limits);
   }
 
-  private @Nullable Operation suitable(int invocation) {
+  private @Nullable Operation validatedOperation(int invocation) {
     Operation operation = operation(invocation);
     String problem = model.problem(operation.call());
     if (problem != null) {
-      throw new UnsuitableCallException(history.place(invocation), problem);
+      throw new UnsupportedCallException(history.place(invocation), problem);
     }
     return constrains(operation) ? operation : null;
   }
@@ -81,7 +82,7 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
   public List<Operation> all(Limits limits) {
     List<Operation> all = new ArrayList<>(invocations.length);
     for (int invocation : invocations) {
-      limits.look(all.size());
+      limits.checkPeriodically(all.size());
       all.add(operation(invocation));
     }
     return all;
@@ -93,10 +94,10 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
    */
   public Operation operation(int invocation) {
     int completion = history.counterpart(invocation);
-    EventType end = completion < 0 ? EventType.INFO : history.type(completion);
-    Json value = end == EventType.OK ? history.value(completion) : Json.NULL;
+    EventType completionType = completion < 0 ? EventType.INFO : history.type(completion);
+    Json value = completionType == EventType.OK ? history.value(completion) : Json.NULL;
     Call.Answer answer =
-        switch (end) {
+        switch (completionType) {
           case OK -> isRefused(invocation, value) ? Call.Answer.REFUSED : Call.Answer.OK;
           case FAIL -> isRefused(completion) ? Call.Answer.REFUSED : Call.Answer.UNKNOWN;
           case INFO, INVOKE -> Call.Answer.UNKNOWN;
@@ -108,17 +109,17 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
     boolean isIgnored = answer == Call.Answer.REFUSED && !model.observesRefusals(call);
     return new Operation(
         invocation,
-        end == EventType.INFO ? Operation.NEVER : completion,
-        isIgnored ? Operation.unanswered(call) : call);
+        completionType == EventType.INFO ? Operation.NEVER : completion,
+        isIgnored ? Operation.asIndeterminate(call) : call);
   }
 
   /**
-   * Returns whether the model treats the result {@code answer} of an {@code ok} completion as a
+   * Returns whether the model treats the result {@code result} of an {@code ok} completion as a
    * refusal.
    */
-  private boolean isRefused(int invocation, Json answer) {
-    String function = Synonyms.usual(history.f(invocation));
-    return model.isRefused(new Call(function, history.value(invocation), answer, Call.Answer.OK));
+  private boolean isRefused(int invocation, Json result) {
+    String function = Synonyms.canonical(history.f(invocation));
+    return model.isRefused(new Call(function, history.value(invocation), result, Call.Answer.OK));
   }
 
   private boolean isRefused(int failure) {
@@ -132,12 +133,13 @@ public record KeyHistory(History history, Model<?> model, int[] invocations) {
    */
   public static Call normalize(Model<?> model, Call call, int process) {
     Call normalized = model.normalize(call, process);
-    String usual = Synonyms.usual(call.f());
-    if (usual.equals(call.f()) || model.problem(normalized) == null) {
+    String canonical = Synonyms.canonical(call.f());
+    if (canonical.equals(call.f()) || model.problem(normalized) == null) {
       return normalized;
     }
     Json argument = Synonyms.argument(call.f(), call.argument());
-    Call other = model.normalize(new Call(usual, argument, call.result(), call.answer()), process);
+    Call other =
+        model.normalize(new Call(canonical, argument, call.result(), call.answer()), process);
     return model.problem(other) == null ? other : normalized;
   }
 }

@@ -16,7 +16,7 @@ public record Limits(long deadlineNanos, long memoryBytes, LongSupplier clock) {
   public static final Limits NONE = new Limits(0, Long.MAX_VALUE, () -> -1);
 
   /** Mask for polling the clock once every 2,048 small steps, which take tens of microseconds. */
-  private static final int LOOK_MASK = (1 << 11) - 1;
+  private static final int POLL_MASK = (1 << 11) - 1;
 
   public Limits(long deadlineNanos, long memoryBytes) {
     this(deadlineNanos, memoryBytes, System::nanoTime);
@@ -34,10 +34,10 @@ public record Limits(long deadlineNanos, long memoryBytes, LongSupplier clock) {
         () -> stopped.getAsBoolean() ? deadlineNanos : clock.getAsLong());
   }
 
-  /** Throws {@code BudgetSpentException} if the deadline has passed. */
+  /** Throws {@code BudgetExceededException} if the deadline has passed. */
   public void check() {
     if (isTimeUp()) {
-      throw new BudgetSpentException();
+      throw new BudgetExceededException();
     }
   }
 
@@ -45,10 +45,10 @@ public record Limits(long deadlineNanos, long memoryBytes, LongSupplier clock) {
    * Checks the deadline once every 2,048 steps, so that it is cheap to call in a tight loop.
    *
    * @param step the caller's loop counter; each step should be short
-   * @throws BudgetSpentException if the deadline has passed
+   * @throws BudgetExceededException if the deadline has passed
    */
-  public void look(int step) {
-    if ((step & LOOK_MASK) == LOOK_MASK) {
+  public void checkPeriodically(int step) {
+    if ((step & POLL_MASK) == POLL_MASK) {
       check();
     }
   }
@@ -59,11 +59,11 @@ public record Limits(long deadlineNanos, long memoryBytes, LongSupplier clock) {
    * <p>It is unchecked because it propagates through code that is unaware of budgets. The caller
    * that creates the {@link Limits} catches it.
    */
-  public static final class BudgetSpentException extends RuntimeException {
+  public static final class BudgetExceededException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    public BudgetSpentException() {
+    public BudgetExceededException() {
       super("the budget is spent", null, false, false);
     }
   }

@@ -40,7 +40,9 @@ public final class ModelSpace<S> implements StateSpace {
   public int number(Call call) {
     // The result of a blind call is irrelevant, so calls that differ only in it share a number.
     Call canonical =
-        call.answer() == Call.Answer.OK && model.isBlind(call) ? Operation.unanswered(call) : call;
+        call.answer() == Call.Answer.OK && model.isBlind(call)
+            ? Operation.asIndeterminate(call)
+            : call;
     return callNumbers.computeIfAbsent(
         canonical,
         added -> {
@@ -54,8 +56,8 @@ public final class ModelSpace<S> implements StateSpace {
   }
 
   @Override
-  public ModelSpace<?> specializeTo(IntStream some) {
-    Model<?> specialized = model.specializeTo(some.mapToObj(calls::get).toList());
+  public ModelSpace<?> specializeTo(IntStream usedCalls) {
+    Model<?> specialized = model.specializeTo(usedCalls.mapToObj(calls::get).toList());
     if (specialized.equals(model)) {
       return this;
     }
@@ -69,21 +71,21 @@ public final class ModelSpace<S> implements StateSpace {
   }
 
   @Override
-  public int unanswered(int call) {
-    return number(Operation.unanswered(calls.get(call)));
+  public int asIndeterminate(int call) {
+    return number(Operation.asIndeterminate(calls.get(call)));
   }
 
   @Override
   public int step(int state, int call) {
     long key = (long) state << Integer.SIZE | call;
-    int known = transitions.get(key);
-    if (known != LongTable.NONE) {
-      return known;
+    int cached = transitions.get(key);
+    if (cached != LongTable.NONE) {
+      return cached;
     }
-    Call asked = calls.get(call);
-    S next = next(states.get(state), asked);
+    Call decoded = calls.get(call);
+    S next = next(states.get(state), decoded);
     int target = next == null ? IMPOSSIBLE : numberOf(next);
-    if (next != null && asked.answer() == Call.Answer.REFUSED) {
+    if (next != null && decoded.answer() == Call.Answer.REFUSED) {
       target = state; // A refused call never changes the state.
     }
     transitions.put(key, target);
@@ -93,9 +95,10 @@ public final class ModelSpace<S> implements StateSpace {
   /** Replays calls directly on the model without interning the states, which can be large. */
   @Override
   public IntPredicate replay() {
-    Predicate<Call> inPlace = model instanceof ObjectAlgorithm object ? object.inPlace() : null;
-    if (inPlace != null) {
-      return call -> inPlace.test(calls.get(call));
+    Predicate<Call> replayer =
+        model instanceof ObjectAlgorithm algorithm ? algorithm.newReplayer() : null;
+    if (replayer != null) {
+      return call -> replayer.test(calls.get(call));
     }
     AtomicReference<S> state = new AtomicReference<>(model.initial());
     return call -> {
@@ -132,13 +135,13 @@ public final class ModelSpace<S> implements StateSpace {
   }
 
   @Override
-  public @Nullable Object part(int call) {
+  public @Nullable Object partition(int call) {
     return model.part(calls.get(call));
   }
 
   @Override
   public long bytes() {
-    return transitions.bytes() + states.size() * STATE_BYTES;
+    return transitions.sizeBytes() + states.size() * STATE_BYTES;
   }
 
   private int numberOf(S state) {

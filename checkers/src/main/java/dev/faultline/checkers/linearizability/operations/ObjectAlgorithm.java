@@ -30,7 +30,7 @@ public interface ObjectAlgorithm {
    * agrees with the model, but avoids copying a state whose size can be proportional to the
    * history.
    */
-  default @Nullable Predicate<Call> inPlace() {
+  default @Nullable Predicate<Call> newReplayer() {
     return null;
   }
 
@@ -56,9 +56,9 @@ public interface ObjectAlgorithm {
    *
    * @param witness the contradictory operations, or an empty list if the algorithm does not
    *     identify them
-   * @param words explains the violation, or returns empty if a list of the operations is enough
+   * @param explainer explains the violation, or returns empty if a list of the operations is enough
    */
-  record Contradiction(List<Integer> witness, Function<Violation, Optional<Explanation>> words)
+  record Contradiction(List<Integer> witness, Function<Violation, Optional<Explanation>> explainer)
       implements Conclusion {
 
     public static Contradiction of(int... operations) {
@@ -74,13 +74,15 @@ public interface ObjectAlgorithm {
     }
 
     /** Returns a copy that is explained by {@code sentence} and refers to no further operations. */
-    public Contradiction describedAs(ObjectAnomaly kind, Function<Wording, String> sentence) {
-      return explained(violation -> Explanation.of(kind, sentence.apply(violation.wording())));
+    public Contradiction describedAs(
+        ObjectAnomaly kind, Function<OperationFormatter, String> sentence) {
+      return withExplainer(
+          violation -> Explanation.of(kind, sentence.apply(violation.formatter())));
     }
 
-    /** Returns a copy that is explained by {@code other}. */
-    public Contradiction explained(Function<Violation, Optional<Explanation>> other) {
-      return new Contradiction(witness, other);
+    /** Returns a copy that is explained by {@code newExplainer}. */
+    public Contradiction withExplainer(Function<Violation, Optional<Explanation>> newExplainer) {
+      return new Contradiction(witness, newExplainer);
     }
   }
 

@@ -37,8 +37,8 @@ public record Operation(int invocation, int completion, Call call) {
   }
 
   /** Returns an indeterminate copy of this operation, without its completion and result. */
-  public Operation unanswered() {
-    return new Operation(invocation, NEVER, unanswered(call));
+  public Operation asIndeterminate() {
+    return new Operation(invocation, NEVER, asIndeterminate(call));
   }
 
   /**
@@ -49,7 +49,7 @@ public record Operation(int invocation, int completion, Call call) {
     return Objects.requireNonNullElse(model.access(call), NO_ACCESS);
   }
 
-  public static Call unanswered(Call call) {
+  public static Call asIndeterminate(Call call) {
     return new Call(call.f(), call.argument(), Json.NULL, Call.Answer.UNKNOWN);
   }
 }

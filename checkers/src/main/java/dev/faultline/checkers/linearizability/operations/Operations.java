@@ -41,21 +41,21 @@ public record Operations(
       Model<?> model, int count, IntFunction<@Nullable Operation> operations, Limits limits) {
     Operations register =
         model.initial() instanceof Json initial
-            ? in(new RegisterSpace(model, initial), count, operations, limits)
+            ? encode(new RegisterSpace(model, initial), count, operations, limits)
             : null;
     return register == null
-        ? Objects.requireNonNull(in(new ModelSpace<>(model), count, operations, limits))
+        ? Objects.requireNonNull(encode(new ModelSpace<>(model), count, operations, limits))
         : register;
   }
 
-  private static @Nullable Operations in(
+  private static @Nullable Operations encode(
       StateSpace space, int count, IntFunction<@Nullable Operation> operations, Limits limits) {
     int size = 0;
     int[] invocations = new int[count];
     int[] completions = new int[count];
     int[] calls = new int[count];
     for (int i = 0; i < count; i++) {
-      limits.look(i);
+      limits.checkPeriodically(i);
       Operation operation = operations.apply(i);
       if (operation != null) {
         invocations[size] = operation.invocation();
@@ -105,7 +105,7 @@ public record Operations(
    * only as numbers. Also polls the deadline, so that loops over the operations can be cancelled.
    */
   public Call callOf(int operation) {
-    limits.look(operation);
+    limits.checkPeriodically(operation);
     return ((ModelSpace<?>) space).call(calls[operation]);
   }
 
@@ -119,7 +119,7 @@ public record Operations(
     int at = 0;
     int invoked = 0;
     for (int next = 0; next < completed.length; next++) {
-      limits.look(next);
+      limits.checkPeriodically(next);
       int operation = completed[next];
       while (invoked < size() && invocations[invoked] < completions[operation]) {
         events[at++] = invoked++ << 1;
@@ -147,15 +147,15 @@ public record Operations(
    */
   public static int[] sorted(int count, IntUnaryOperator key) {
     long[] keys = new long[count];
-    int kept = 0;
+    int length = 0;
     for (int i = 0; i < count; i++) {
       long sortKey = key.applyAsInt(i);
       if (sortKey != Operation.NEVER) {
-        keys[kept++] = sortKey << Integer.SIZE | i;
+        keys[length++] = sortKey << Integer.SIZE | i;
       }
     }
-    Arrays.sort(keys, 0, kept);
-    int[] sorted = new int[kept];
+    Arrays.sort(keys, 0, length);
+    int[] sorted = new int[length];
     Arrays.setAll(sorted, i -> (int) keys[i]);
     return sorted;
   }
@@ -164,29 +164,29 @@ public record Operations(
    * Returns these operations over a state space that merges the states that their calls cannot
    * distinguish.
    */
-  public Operations withFewerStates() {
+  public Operations specialized() {
     StateSpace specialized = space.specializeTo(Arrays.stream(calls).distinct());
     return specialized.equals(space)
         ? this
         : new Operations(specialized, invocations, completions, calls, limits);
   }
 
-  /** Returns a copy in which each call number is mapped through {@code other}. */
-  public Operations withCalls(IntUnaryOperator other) {
-    int[] others = Arrays.stream(calls).map(other).toArray();
-    return new Operations(space, invocations, completions, others, limits);
+  /** Returns a copy in which each call number is mapped through {@code mapper}. */
+  public Operations withCalls(IntUnaryOperator mapper) {
+    int[] mapped = Arrays.stream(calls).map(mapper).toArray();
+    return new Operations(space, invocations, completions, mapped, limits);
   }
 
-  /** Returns a copy that uses the limits {@code other}. */
-  public Operations within(Limits other) {
-    return new Operations(space, invocations, completions, calls, other);
+  /** Returns a copy that uses the limits {@code newLimits}. */
+  public Operations withLimits(Limits newLimits) {
+    return new Operations(space, invocations, completions, calls, newLimits);
   }
 
   public boolean isIndeterminate(int operation) {
     return completions[operation] == Operation.NEVER;
   }
 
-  public boolean hasAnswer() {
+  public boolean hasCompletedOperation() {
     return IntStream.range(0, size()).anyMatch(i -> !isIndeterminate(i));
   }
 
@@ -194,13 +194,13 @@ public record Operations(
     return space.isReadOnly(calls[operation]);
   }
 
-  /** Returns the subset with the indexes in {@code kept}, which must be ascending. */
-  public Operations only(int[] kept) {
+  /** Returns the subset with the indexes in {@code indexes}, which must be ascending. */
+  public Operations subset(int[] indexes) {
     return new Operations(
         space,
-        IntStream.of(kept).map(i -> invocations[i]).toArray(),
-        IntStream.of(kept).map(i -> completions[i]).toArray(),
-        IntStream.of(kept).map(i -> calls[i]).toArray(),
+        IntStream.of(indexes).map(i -> invocations[i]).toArray(),
+        IntStream.of(indexes).map(i -> completions[i]).toArray(),
+        IntStream.of(indexes).map(i -> calls[i]).toArray(),
         limits);
   }
 
@@ -208,20 +208,20 @@ public record Operations(
    * Returns the history prefix up to and including {@code event}. Operations in flight at that
    * point become indeterminate, or are omitted if they are read-only.
    */
-  public Operations knownAt(int event) {
+  public Operations prefixUpTo(int event) {
     int[] knownCompletions = completions.clone();
     int[] knownCalls = calls.clone();
-    int[] kept =
+    int[] indexes =
         IntStream.range(0, size())
             .filter(i -> invocations[i] < event && (completions[i] <= event || !isReadOnly(i)))
             .toArray();
-    for (int i : kept) {
+    for (int i : indexes) {
       if (completions[i] > event) {
         knownCompletions[i] = Operation.NEVER;
-        knownCalls[i] = space.unanswered(calls[i]);
+        knownCalls[i] = space.asIndeterminate(calls[i]);
       }
     }
-    return new Operations(space, invocations, knownCompletions, knownCalls, limits).only(kept);
+    return new Operations(space, invocations, knownCompletions, knownCalls, limits).subset(indexes);
   }
 
   /**
@@ -229,31 +229,31 @@ public record Operations(
    * later.
    */
   public Operations invokedBefore(int event) {
-    return only(IntStream.range(0, size()).filter(i -> invocations[i] < event).toArray());
+    return subset(IntStream.range(0, size()).filter(i -> invocations[i] < event).toArray());
   }
 
   /**
    * Returns whether {@code order} is a linearization: it respects real-time order, is legal for the
    * model, and contains every completed operation.
    */
-  public boolean isOrder(int[] order, Limits within) {
-    boolean[] placed = new boolean[size()];
+  public boolean isLinearization(int[] order, Limits replayLimits) {
+    boolean[] included = new boolean[size()];
     int latest = -1;
     for (int operation : order) {
-      if (placed[operation] || completions[operation] < latest) {
+      if (included[operation] || completions[operation] < latest) {
         return false;
       }
-      placed[operation] = true;
+      included[operation] = true;
       latest = Math.max(latest, invocations[operation]);
     }
     for (int i = 0; i < size(); i++) {
-      if (!placed[i] && !isIndeterminate(i)) {
+      if (!included[i] && !isIndeterminate(i)) {
         return false;
       }
     }
     IntPredicate replay = space.replay();
     for (int operation : order) {
-      within.check();
+      replayLimits.check();
       if (!replay.test(calls[operation])) {
         return false;
       }

@@ -10,32 +10,34 @@ import java.util.Map;
  */
 public final class Refusals {
 
-  private static final List<String> SUCCESS = List.of("ok", "success", "succeeded", "swapped");
+  private static final List<String> SUCCESS_FLAGS =
+      List.of("ok", "success", "succeeded", "swapped");
 
   private Refusals() {}
 
-  /** Returns whether the result {@code answer} means that the request was refused. */
-  public static boolean isNo(Json answer) {
-    return switch (answer) {
-      case Json.Bool(boolean done) -> !done;
+  /** Returns whether the result {@code result} means that the request was refused. */
+  public static boolean isRefusal(Json result) {
+    return switch (result) {
+      case Json.Bool(boolean succeeded) -> !succeeded;
       case Json.Text(String text) -> text.strip().equalsIgnoreCase("false");
       case Json.Obj(Map<String, Json> members) ->
-          SUCCESS.stream()
-              .anyMatch(name -> members.get(name) instanceof Json.Bool(boolean done) && !done);
+          SUCCESS_FLAGS.stream()
+              .anyMatch(
+                  name -> members.get(name) instanceof Json.Bool(boolean succeeded) && !succeeded);
       default -> false;
     };
   }
 
   /**
-   * Returns whether {@code answer} means that a compare-and-set with the arguments {@code pair} was
+   * Returns whether {@code result} means that a compare-and-set with the arguments {@code pair} was
    * refused. A result of 0 also counts as a refusal, unless the expected value was 0, in which case
    * it could be the previous value.
    */
-  public static boolean isNo(Json answer, Json pair) {
-    return isNo(answer)
-        || (answer.equals(Json.of(0))
+  public static boolean isRefusal(Json result, Json pair) {
+    return isRefusal(result)
+        || (result.equals(Json.of(0))
             && pair instanceof Json.Array(List<Json> values)
             && !values.isEmpty()
-            && !values.getFirst().equals(answer));
+            && !values.getFirst().equals(result));
   }
 }

@@ -45,23 +45,23 @@ public final class RegisterSpace implements StateSpace {
   private final LongTable integers = new LongTable();
 
   private final Map<Json, Integer> otherValues = new HashMap<>();
-  private int values;
+  private int valueCount;
 
   private final LongTable calls = new LongTable();
 
-  private int[] needs = new int[INITIAL_CALLS];
-  private int[] refutes = new int[INITIAL_CALLS];
+  private int[] requires = new int[INITIAL_CALLS];
+  private int[] excludes = new int[INITIAL_CALLS];
 
   /**
    * The value that each call writes, even if it equals the required value and so changes nothing.
    */
-  private int[] leaves = new int[INITIAL_CALLS];
+  private int[] writes = new int[INITIAL_CALLS];
 
   private int size;
 
   RegisterSpace(Model<?> model, Json initial) {
     this.model = model;
-    int unused = value(initial);
+    int unused = valueNumber(initial);
   }
 
   @Override
@@ -70,50 +70,51 @@ public final class RegisterSpace implements StateSpace {
     if (access == null) {
       return NO_ACCESS;
     }
-    return number(value(access.needs()), value(access.refutes()), value(access.leaves()));
+    return number(
+        valueNumber(access.needs()), valueNumber(access.refutes()), valueNumber(access.leaves()));
   }
 
-  private int value(@Nullable Json json) {
+  private int valueNumber(@Nullable Json json) {
     if (json == null) {
       return NONE;
     }
     if (!(json instanceof Json.Int(long integer))) {
-      Integer known = otherValues.putIfAbsent(json, values);
-      return known == null ? values++ : known;
+      Integer existing = otherValues.putIfAbsent(json, valueCount);
+      return existing == null ? valueCount++ : existing;
     }
-    int known = integers.get(integer);
-    if (known != LongTable.NONE) {
-      return known;
+    int existing = integers.get(integer);
+    if (existing != LongTable.NONE) {
+      return existing;
     }
-    integers.put(integer, values);
-    return values++;
+    integers.put(integer, valueCount);
+    return valueCount++;
   }
 
-  private int number(int need, int refuted, int left) {
+  private int number(int required, int excluded, int written) {
     // A call that excludes a value neither requires nor writes one.
-    long key = refuted == NONE ? (need + 1L) << Integer.SIZE | (left + 1L) : -1L - refuted;
-    int known = calls.get(key);
-    if (known == LongTable.NONE) {
-      known = add(need, refuted, left);
-      calls.put(key, known);
+    long key = excluded == NONE ? (required + 1L) << Integer.SIZE | (written + 1L) : -1L - excluded;
+    int existing = calls.get(key);
+    if (existing == LongTable.NONE) {
+      existing = add(required, excluded, written);
+      calls.put(key, existing);
     }
-    return known;
+    return existing;
   }
 
-  private int add(int need, int refuted, int left) {
-    if (size == needs.length) {
-      needs = Arrays.copyOf(needs, 2 * size);
-      refutes = Arrays.copyOf(refutes, 2 * size);
-      leaves = Arrays.copyOf(leaves, 2 * size);
+  private int add(int required, int excluded, int written) {
+    if (size == requires.length) {
+      requires = Arrays.copyOf(requires, 2 * size);
+      excludes = Arrays.copyOf(excludes, 2 * size);
+      writes = Arrays.copyOf(writes, 2 * size);
     }
-    needs[size] = need;
-    refutes[size] = refuted;
-    leaves[size] = left;
+    requires[size] = required;
+    excludes[size] = excluded;
+    writes[size] = written;
     return size++;
   }
 
   @Override
-  public StateSpace specializeTo(IntStream some) {
+  public StateSpace specializeTo(IntStream usedCalls) {
     return this; // Only values that occur in calls are states.
   }
 
@@ -121,12 +122,12 @@ public final class RegisterSpace implements StateSpace {
    * Returns the number of states: the initial value and the values that calls require, exclude or
    * write.
    */
-  public int states() {
-    return values;
+  public int stateCount() {
+    return valueCount;
   }
 
   @Override
-  public int unanswered(int call) {
+  public int asIndeterminate(int call) {
     return call; // A call's number does not depend on its outcome.
   }
 
@@ -135,16 +136,16 @@ public final class RegisterSpace implements StateSpace {
    * if it writes nothing.
    */
   public int unconditional(int call) {
-    return leaves[call] == NONE ? call : number(NONE, NONE, leaves[call]);
+    return writes[call] == NONE ? call : number(NONE, NONE, writes[call]);
   }
 
   @Override
   public int step(int state, int call) {
-    int need = needs[call];
-    if ((need != NONE && need != state) || refutes[call] == state) {
+    int required = requires[call];
+    if ((required != NONE && required != state) || excludes[call] == state) {
       return IMPOSSIBLE;
     }
-    return leaves[call] == NONE ? state : leaves[call];
+    return writes[call] == NONE ? state : writes[call];
   }
 
   @Override
@@ -155,12 +156,12 @@ public final class RegisterSpace implements StateSpace {
 
   @Override
   public boolean isReadOnly(int call) {
-    return leaves[call] == needs[call] || leaves[call] == NONE;
+    return writes[call] == requires[call] || writes[call] == NONE;
   }
 
   @Override
   public boolean isBlind(int call) {
-    return needs[call] == NONE && refutes[call] == NONE;
+    return requires[call] == NONE && excludes[call] == NONE;
   }
 
   @Override
@@ -169,34 +170,34 @@ public final class RegisterSpace implements StateSpace {
   }
 
   @Override
-  public @Nullable Object part(int call) {
+  public @Nullable Object partition(int call) {
     return null; // A register has no partitions.
   }
 
   @Override
   public long bytes() {
-    return integers.bytes()
+    return integers.sizeBytes()
         + otherValues.size() * VALUE_BYTES
-        + calls.bytes()
-        + 3L * needs.length * Integer.BYTES;
+        + calls.sizeBytes()
+        + 3L * requires.length * Integer.BYTES;
   }
 
-  public int needs(int call) {
-    return needs[call];
+  public int requires(int call) {
+    return requires[call];
   }
 
-  public int refutes(int call) {
-    return refutes[call];
+  public int excludes(int call) {
+    return excludes[call];
   }
 
   /**
    * Returns the value that {@code call} writes, or {@code NONE} if it does not change the register.
    */
-  public int leaves(int call) {
-    return isReadOnly(call) ? NONE : leaves[call];
+  public int writes(int call) {
+    return isReadOnly(call) ? NONE : writes[call];
   }
 
-  int calls() {
+  int callCount() {
     return size;
   }
 }

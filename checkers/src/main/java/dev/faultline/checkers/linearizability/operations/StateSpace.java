@@ -18,7 +18,7 @@ public sealed interface StateSpace permits RegisterSpace, ModelSpace {
   int number(Call call);
 
   /** Returns the number of the indeterminate version of {@code call}, which has no result. */
-  int unanswered(int call);
+  int asIndeterminate(int call);
 
   /** Returns the state after {@code call}, or {@link #IMPOSSIBLE}. */
   int step(int state, int call);
@@ -33,7 +33,7 @@ public sealed interface StateSpace permits RegisterSpace, ModelSpace {
   boolean overwrites(int call);
 
   /** Returns the partition that {@code call} accesses, or null if it accesses several. */
-  @Nullable Object part(int call);
+  @Nullable Object partition(int call);
 
   /**
    * Returns a stateful predicate that starts in the initial state, applies each call passed to it,

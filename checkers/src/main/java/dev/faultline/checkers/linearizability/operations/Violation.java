@@ -8,16 +8,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The input for explaining a violation.
  *
- * @param kept a non-linearizable set of operations, sorted by invocation
- * @param blocked the operation in {@code kept} that cannot be linearized
+ * @param counterexample a non-linearizable set of operations, sorted by invocation
+ * @param blocked the operation in {@code counterexample} that cannot be linearized
  * @param all all operations on the key, including failed ones
- * @param wording formats operations and times
+ * @param formatter formats operations and times
  */
 public record Violation(
-    List<Operation> kept, Operation blocked, List<Operation> all, Wording wording) {
+    List<Operation> counterexample,
+    Operation blocked,
+    List<Operation> all,
+    OperationFormatter formatter) {
 
   /** Returns the operations on the key that did not definitely fail. */
-  public List<Operation> possible() {
+  public List<Operation> nonFailed() {
     return all.stream().filter(operation -> !operation.isFailed()).toList();
   }
 
@@ -33,7 +36,7 @@ public record Violation(
             new Operation(
                 operation.invocation(),
                 operation.completion(),
-                Operation.unanswered(operation.call())))
+                Operation.asIndeterminate(operation.call())))
         .toList();
   }
 
@@ -41,27 +44,28 @@ public record Violation(
    * The explanation of a violation.
    *
    * @param sentence what happened, without the anomaly's title or a final period
-   * @param further the operations that the sentence mentions in addition to the kept ones
+   * @param additionalOperations the operations that the sentence mentions in addition to the kept
+   *     ones
    * @param impossible the operation with the impossible result, or null if it is the blocked one
-   * @param formerly the kind that earlier releases gave the same violation
+   * @param legacyKind the kind that earlier releases gave the same violation
    */
   public record Explanation(
       ObjectAnomaly kind,
       String sentence,
-      List<Operation> further,
+      List<Operation> additionalOperations,
       @Nullable Operation impossible,
-      ObjectAnomaly formerly) {
+      ObjectAnomaly legacyKind) {
 
     public Explanation(
         ObjectAnomaly kind,
         String sentence,
-        List<Operation> further,
+        List<Operation> additionalOperations,
         @Nullable Operation impossible) {
-      this(kind, sentence, further, impossible, kind);
+      this(kind, sentence, additionalOperations, impossible, kind);
     }
 
-    public Explanation(ObjectAnomaly kind, String sentence, List<Operation> further) {
-      this(kind, sentence, further, null);
+    public Explanation(ObjectAnomaly kind, String sentence, List<Operation> additionalOperations) {
+      this(kind, sentence, additionalOperations, null);
     }
 
     /** Returns an explanation that mentions no further operations. */

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.linearizability.search;
 
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -16,7 +16,7 @@ final class BudgetMeter {
 
   private final Limits limits;
   private final long fixedBytes;
-  private final List<LongSupplier> growing = new ArrayList<>();
+  private final List<LongSupplier> tableSizes = new ArrayList<>();
   private long states;
   private long peakBytes;
   private boolean outOfMemory;
@@ -30,31 +30,31 @@ final class BudgetMeter {
     peakBytes = fixedBytes;
   }
 
-  void watch(LongSupplier bytes) {
-    growing.add(bytes);
+  void trackMemory(LongSupplier bytes) {
+    tableSizes.add(bytes);
   }
 
   /**
    * Counts one configuration, and periodically checks the limits.
    *
-   * @throws BudgetSpentException if the time or memory limit is exceeded
+   * @throws BudgetExceededException if the time or memory limit is exceeded
    */
   void tick() {
     if ((states++ & CHECK_MASK) != 0) {
       return;
     }
     limits.check();
-    long grown = grownBytes();
-    peakBytes = Math.max(peakBytes, fixedBytes + grown);
+    long tableBytes = tableBytes();
+    peakBytes = Math.max(peakBytes, fixedBytes + tableBytes);
     // Tables grow by doubling, and the old and new copies coexist during a resize.
-    outOfMemory = 2 * grown + fixedBytes > limits.memoryBytes();
+    outOfMemory = 2 * tableBytes + fixedBytes > limits.memoryBytes();
     if (outOfMemory) {
-      throw new BudgetSpentException();
+      throw new BudgetExceededException();
     }
   }
 
-  private long grownBytes() {
-    return growing.stream().mapToLong(LongSupplier::getAsLong).sum();
+  private long tableBytes() {
+    return tableSizes.stream().mapToLong(LongSupplier::getAsLong).sum();
   }
 
   /** Returns the limits, for polling in loops that do not produce configurations. */
@@ -71,6 +71,6 @@ final class BudgetMeter {
   }
 
   long peakBytes() {
-    return Math.max(peakBytes, fixedBytes + grownBytes());
+    return Math.max(peakBytes, fixedBytes + tableBytes());
   }
 }

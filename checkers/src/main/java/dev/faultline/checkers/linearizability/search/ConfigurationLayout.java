@@ -41,55 +41,55 @@ final class ConfigurationLayout {
 
   static final int WORD_SHIFT = 6;
 
-  /** The weight of one operation in flight in {@link #burden}. Required operations count double. */
-  private static final int UNIT = 16;
+  /** The weight of one operation in flight in {@link #cost}. Required operations count double. */
+  private static final int OPERATION_WEIGHT = 16;
 
   /**
    * The weight of an exhausted indeterminate class. The weight falls with the number of members
    * left.
    */
-  private static final int SCARCITY = 4096;
+  private static final int EXHAUSTED_CLASS_WEIGHT = 4096;
 
   final int slotWords;
-  final int may;
-  final int must;
-  final int counts;
+  final int mayOffset;
+  final int mustOffset;
+  final int countsOffset;
 
   /** The number of words that identify a configuration. */
   final int width;
 
   /**
    * The number of words stored per configuration: the width, plus one for the position in a {@link
-   * PlacementTrail} if one is recorded.
+   * LinearizationTrail} if one is recorded.
    */
   final int stride;
 
   /** The bit offset of each class's count. */
-  private final int[] fields;
+  private final int[] fieldOffsets;
 
   private final long[] fieldMasks;
   private final long[] guards;
 
   ConfigurationLayout(Timeline timeline, boolean withTrail) {
-    slotWords = Math.max(1, (timeline.slots + Long.SIZE - 1) >> WORD_SHIFT);
-    may = 1;
-    must = may + slotWords;
-    counts = must + slotWords;
-    fields = new int[timeline.classes.length];
-    fieldMasks = new long[fields.length];
-    int end = counts << WORD_SHIFT;
-    for (int i = 0; i < fields.length; i++) {
+    slotWords = Math.max(1, (timeline.slotCount + Long.SIZE - 1) >> WORD_SHIFT);
+    mayOffset = 1;
+    mustOffset = mayOffset + slotWords;
+    countsOffset = mustOffset + slotWords;
+    fieldOffsets = new int[timeline.classes.length];
+    fieldMasks = new long[fieldOffsets.length];
+    int end = countsOffset << WORD_SHIFT;
+    for (int i = 0; i < fieldOffsets.length; i++) {
       int bits = Integer.SIZE - Integer.numberOfLeadingZeros(timeline.classes[i].length);
       int left = Long.SIZE - end % Long.SIZE;
-      fields[i] = bits < left ? end : end + left;
+      fieldOffsets[i] = bits < left ? end : end + left;
       fieldMasks[i] = (1L << bits) - 1;
-      end = fields[i] + bits + 1;
+      end = fieldOffsets[i] + bits + 1;
     }
     width = (end + Long.SIZE - 1) >> WORD_SHIFT;
     stride = withTrail ? width + 1 : width;
     guards = new long[width];
-    for (int i = 0; i < fields.length; i++) {
-      guards[fields[i] >> WORD_SHIFT] |= (fieldMasks[i] + 1) << fields[i];
+    for (int i = 0; i < fieldOffsets.length; i++) {
+      guards[fieldOffsets[i] >> WORD_SHIFT] |= (fieldMasks[i] + 1) << fieldOffsets[i];
     }
   }
 
@@ -99,19 +99,19 @@ final class ConfigurationLayout {
 
   /** Increments the used count of a class, which must have an unused member. */
   void use(long[] configuration, int classNumber) {
-    configuration[fields[classNumber] >> WORD_SHIFT] += 1L << fields[classNumber];
+    configuration[fieldOffsets[classNumber] >> WORD_SHIFT] += 1L << fieldOffsets[classNumber];
   }
 
   /**
    * Returns whether {@code a[from..]} dominates {@code b[bFrom..]}. Both must have the same state.
    */
-  boolean isAsGood(long[] a, int from, long[] b, int bFrom) {
-    for (int i = may, j = must; i < must; i++, j++) {
+  boolean dominates(long[] a, int from, long[] b, int bFrom) {
+    for (int i = mayOffset, j = mustOffset; i < mustOffset; i++, j++) {
       if (((b[bFrom + i] & ~a[from + i]) | (a[from + j] & ~b[bFrom + j])) != 0) {
         return false;
       }
     }
-    for (int i = counts; i < width; i++) {
+    for (int i = countsOffset; i < width; i++) {
       if ((((b[bFrom + i] | guards[i]) - a[from + i]) & guards[i]) != guards[i]) {
         return false;
       }
@@ -123,21 +123,21 @@ final class ConfigurationLayout {
    * Replaces {@code a} with the least configuration that dominates both {@code a} and {@code b}.
    */
   void join(long[] a, long[] b) {
-    for (int i = may; i < must; i++) {
+    for (int i = mayOffset; i < mustOffset; i++) {
       a[i] |= b[i];
     }
-    for (int i = must; i < counts; i++) {
+    for (int i = mustOffset; i < countsOffset; i++) {
       a[i] &= b[i];
     }
-    for (int i = 0; i < fields.length; i++) {
-      long more = Math.max(0, used(a, i) - used(b, i));
-      a[fields[i] >> WORD_SHIFT] -= more << fields[i];
+    for (int i = 0; i < fieldOffsets.length; i++) {
+      long excess = Math.max(0, used(a, i) - used(b, i));
+      a[fieldOffsets[i] >> WORD_SHIFT] -= excess << fieldOffsets[i];
     }
   }
 
   int distance(long[] a, int from, long[] b) {
     int distance = 0;
-    for (int i = may; i < width; i++) {
+    for (int i = mayOffset; i < width; i++) {
       distance += Long.bitCount(a[from + i] ^ b[i]);
     }
     return distance;
@@ -148,22 +148,22 @@ final class ConfigurationLayout {
    * that it still requires. Lower is more promising. Scarce operations cost more: using the last
    * member of an indeterminate class costs most.
    */
-  int burden(long[] words, int from, InFlight inFlight) {
-    int burden = 0;
-    for (int i = may; i < must; i++) {
-      burden -= UNIT * Long.bitCount(words[from + i]);
+  int cost(long[] words, int from, InFlight inFlight) {
+    int cost = 0;
+    for (int i = mayOffset; i < mustOffset; i++) {
+      cost -= OPERATION_WEIGHT * Long.bitCount(words[from + i]);
     }
-    for (int i = must; i < counts; i++) {
-      burden += 2 * UNIT * Long.bitCount(words[from + i]);
+    for (int i = mustOffset; i < countsOffset; i++) {
+      cost += 2 * OPERATION_WEIGHT * Long.bitCount(words[from + i]);
     }
-    for (int i = 0; i < fields.length; i++) {
-      burden += SCARCITY / (1 + inFlight.invoked(i) - field(words, from, i));
+    for (int i = 0; i < fieldOffsets.length; i++) {
+      cost += EXHAUSTED_CLASS_WEIGHT / (1 + inFlight.invoked(i) - field(words, from, i));
     }
-    return burden;
+    return cost;
   }
 
   private int field(long[] words, int from, int classNumber) {
-    long word = words[from + (fields[classNumber] >> WORD_SHIFT)];
-    return (int) ((word >>> fields[classNumber]) & fieldMasks[classNumber]);
+    long word = words[from + (fieldOffsets[classNumber] >> WORD_SHIFT)];
+    return (int) ((word >>> fieldOffsets[classNumber]) & fieldMasks[classNumber]);
   }
 }

@@ -53,18 +53,18 @@ final class Expansion {
   private final ConfigurationLayout layout;
   private final InFlight inFlight;
   private final @Nullable UsefulValues useful;
-  private final @Nullable PlacementTrail trail;
+  private final @Nullable LinearizationTrail trail;
 
   private long[] current;
   private final long[] child;
-  private long[] tried = new long[16];
-  private long attempt;
+  private long[] triedStamps = new long[16];
+  private long generation;
 
   Expansion(
       Timeline timeline,
       ConfigurationLayout layout,
       InFlight inFlight,
-      @Nullable PlacementTrail trail) {
+      @Nullable LinearizationTrail trail) {
     this.timeline = timeline;
     this.layout = layout;
     this.inFlight = inFlight;
@@ -79,44 +79,44 @@ final class Expansion {
   }
 
   /**
-   * Passes to {@code reached} each successor of {@code configuration} that is worth exploring
-   * before the operation {@code completing} completes. The array passed to {@code reached} is
+   * Passes to {@code onSuccessor} each successor of {@code configuration} that is worth exploring
+   * before the operation {@code completing} completes. The array passed to {@code onSuccessor} is
    * reused for the next successor.
    */
-  void expand(long[] configuration, int completing, Consumer<long[]> reached) {
+  void expand(long[] configuration, int completing, Consumer<long[]> onSuccessor) {
     current = configuration;
     if (useful != null) {
-      useful.aim(current, layout);
+      useful.computeFor(current, layout);
     }
-    attempt++;
+    generation++;
     for (int i = 0; i < inFlight.count(); i++) {
       int operation = inFlight.operation(i);
       int call = timeline.call(operation);
-      int slot = timeline.places[operation];
+      int slot = timeline.slotOrClass[operation];
       int word = slot >> ConfigurationLayout.WORD_SHIFT;
       long bit = 1L << slot;
-      boolean must = (current[layout.must + word] & bit) != 0;
-      if (!must && (current[layout.may + word] & bit) == 0) {
+      boolean must = (current[layout.mustOffset + word] & bit) != 0;
+      if (!must && (current[layout.mayOffset + word] & bit) == 0) {
         continue;
       }
-      int next = next(call, must, operation == completing);
+      int next = nextState(call, must, operation == completing);
       if (next != StateSpace.IMPOSSIBLE) {
         System.arraycopy(current, 0, child, 0, layout.stride);
-        child[layout.may + word] &= ~bit;
-        child[layout.must + word] &= ~bit;
-        place(operation, call, next);
-        reached.accept(child);
+        child[layout.mayOffset + word] &= ~bit;
+        child[layout.mustOffset + word] &= ~bit;
+        linearize(operation, call, next);
+        onSuccessor.accept(child);
       }
     }
     for (int i = 0; i < timeline.classCalls.length; i++) {
       int call = timeline.classCalls[i];
       int used = layout.used(current, i);
-      int next = used < inFlight.invoked(i) ? next(call, false, false) : StateSpace.IMPOSSIBLE;
+      int next = used < inFlight.invoked(i) ? nextState(call, false, false) : StateSpace.IMPOSSIBLE;
       if (next != StateSpace.IMPOSSIBLE) {
         System.arraycopy(current, 0, child, 0, layout.stride);
         layout.use(child, i);
-        place(timeline.classes[i][used], call, next);
-        reached.accept(child);
+        linearize(timeline.classes[i][used], call, next);
+        onSuccessor.accept(child);
       }
     }
   }
@@ -125,18 +125,18 @@ final class Expansion {
    * Returns the state after {@code call}, or {@code IMPOSSIBLE} if the call is illegal or a
    * reduction prunes it.
    */
-  private int next(int call, boolean must, boolean completes) {
+  private int nextState(int call, boolean must, boolean completes) {
     int state = (int) current[0];
     int next = space.step(state, call);
-    boolean isOfUse =
+    boolean isUseful =
         next != StateSpace.IMPOSSIBLE
-            && (next != state || hides(call))
+            && (next != state || absorbsBlindOperation(call))
             && !wasTried(call, must)
             && (completes
                 || useful == null
-                || useful.isOfUse(next)
+                || useful.isUseful(next)
                 || (must && !space.isBlind(call)));
-    return isOfUse ? next : StateSpace.IMPOSSIBLE;
+    return isUseful ? next : StateSpace.IMPOSSIBLE;
   }
 
   /**
@@ -144,12 +144,12 @@ final class Expansion {
    * That operation can be hidden directly before the call, so the call is useful even if it leaves
    * the state unchanged.
    */
-  private boolean hides(int call) {
-    boolean hides = false;
+  private boolean absorbsBlindOperation(int call) {
+    boolean absorbsBlindOperation = false;
     for (int i = 0; i < layout.slotWords && space.overwrites(call); i++) {
-      hides |= (current[layout.must + i] & inFlight.blind[i]) != 0;
+      absorbsBlindOperation |= (current[layout.mustOffset + i] & inFlight.blind[i]) != 0;
     }
-    return hides;
+    return absorbsBlindOperation;
   }
 
   /**
@@ -158,15 +158,15 @@ final class Expansion {
    * required one, which would remain required.
    */
   private boolean wasTried(int call, boolean must) {
-    if (call >= tried.length) {
-      tried = Arrays.copyOf(tried, Math.max(call + 1, 2 * tried.length));
+    if (call >= triedStamps.length) {
+      triedStamps = Arrays.copyOf(triedStamps, Math.max(call + 1, 2 * triedStamps.length));
     }
-    long without = 2 * attempt;
-    long with = without + 1;
-    if (tried[call] == with || (tried[call] == without && !must)) {
+    long optionalStamp = 2 * generation;
+    long requiredStamp = optionalStamp + 1;
+    if (triedStamps[call] == requiredStamp || (triedStamps[call] == optionalStamp && !must)) {
       return true;
     }
-    tried[call] = must ? with : without;
+    triedStamps[call] = must ? requiredStamp : optionalStamp;
     return false;
   }
 
@@ -175,24 +175,24 @@ final class Expansion {
    * at that point: the blind operations that it overwrites go directly before it, and the
    * operations that leave the new state unchanged go directly after it.
    */
-  private void place(int operation, int call, int state) {
+  private void linearize(int operation, int call, int state) {
     if (space.overwrites(call)) {
-      settle(inFlight.blind, 0);
+      clearMustBits(inFlight.blind, 0);
     }
     child[0] = state;
     if (trail != null) {
       child[layout.width] = trail.add(child[layout.width], operation);
     }
-    settle(inFlight.cachedSlots, inFlight.unchanging(state));
+    clearMustBits(inFlight.cachedSlots, inFlight.noOpSlotsOffset(state));
   }
 
   /** Clears the <em>must</em> bits of the operations in the bit set {@code slots[from..]}. */
-  private void settle(long[] slots, int from) {
+  private void clearMustBits(long[] slots, int from) {
     for (int i = 0; i < layout.slotWords; i++) {
-      long owed = child[layout.must + i] & slots[from + i];
-      child[layout.must + i] ^= owed;
-      for (; trail != null && owed != 0; owed &= owed - 1) {
-        int slot = (i << ConfigurationLayout.WORD_SHIFT) + Long.numberOfTrailingZeros(owed);
+      long required = child[layout.mustOffset + i] & slots[from + i];
+      child[layout.mustOffset + i] ^= required;
+      for (; trail != null && required != 0; required &= required - 1) {
+        int slot = (i << ConfigurationLayout.WORD_SHIFT) + Long.numberOfTrailingZeros(required);
         child[layout.width] = trail.add(child[layout.width], inFlight.inSlot(slot));
       }
     }

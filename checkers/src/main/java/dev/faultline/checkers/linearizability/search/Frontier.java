@@ -1,7 +1,7 @@
 package dev.faultline.checkers.linearizability.search;
 
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,13 +16,13 @@ import java.util.Map;
 final class Frontier {
 
   /** The maximum number of configurations with the same state that a new one is compared with. */
-  private static final int COMPARED = 96;
+  private static final int MAX_COMPARISONS = 96;
 
   private static final int INITIAL_CONFIGURATIONS = 16;
-  private static final int SPARSE = 64;
+  private static final int SHRINK_RATIO = 64;
 
   /** The size above which a sort is slow enough that it must be cancellable. */
-  private static final int MANY = 1 << 14;
+  private static final int SORT_CHUNK_SIZE = 1 << 14;
 
   private static final int NONE = -1;
   private static final long SUPERSEDED = -1;
@@ -35,13 +35,13 @@ final class Frontier {
   private int[] next;
 
   /** The most recently added configuration of each state, or {@link #NONE}. */
-  private int[] heads = none(INITIAL_CONFIGURATIONS);
+  private int[] heads = emptyTable(INITIAL_CONFIGURATIONS);
 
   /** An open-addressing hash set of configuration indexes, for detecting duplicates. */
-  private int[] met = none(2 * INITIAL_CONFIGURATIONS);
+  private int[] hashTable = emptyTable(2 * INITIAL_CONFIGURATIONS);
 
   private int size;
-  private int alive;
+  private int liveCount;
 
   Frontier(ConfigurationLayout layout) {
     this.layout = layout;
@@ -51,10 +51,10 @@ final class Frontier {
     next = new int[INITIAL_CONFIGURATIONS];
   }
 
-  private static int[] none(int length) {
-    int[] none = new int[length];
-    Arrays.fill(none, NONE);
-    return none;
+  private static int[] emptyTable(int length) {
+    int[] table = new int[length];
+    Arrays.fill(table, NONE);
+    return table;
   }
 
   void clear() {
@@ -63,16 +63,16 @@ final class Frontier {
         heads[(int) words[i * stride]] = NONE;
       }
     }
-    if (met.length > SPARSE * (size + INITIAL_CONFIGURATIONS)) {
+    if (hashTable.length > SHRINK_RATIO * (size + INITIAL_CONFIGURATIONS)) {
       // Shrink the tables. Otherwise one large frontier would slow down every later clear.
-      heads = none(INITIAL_CONFIGURATIONS);
-      met = none(2 * INITIAL_CONFIGURATIONS);
+      heads = emptyTable(INITIAL_CONFIGURATIONS);
+      hashTable = emptyTable(2 * INITIAL_CONFIGURATIONS);
       words = new long[INITIAL_CONFIGURATIONS * stride];
       next = new int[INITIAL_CONFIGURATIONS];
     }
     size = 0;
-    alive = 0;
-    Arrays.fill(met, NONE);
+    liveCount = 0;
+    Arrays.fill(hashTable, NONE);
   }
 
   /** Returns the number of stored configurations, including superseded ones. */
@@ -80,20 +80,22 @@ final class Frontier {
     return size;
   }
 
-  int alive() {
-    return alive;
+  int liveCount() {
+    return liveCount;
   }
 
   boolean isAlive(int index) {
     return words[index * stride] != SUPERSEDED;
   }
 
-  /** Returns the words of all configurations; configuration {@code i} begins at {@link #from}. */
+  /**
+   * Returns the words of all configurations; configuration {@code i} begins at {@link #offsetOf}.
+   */
   long[] words() {
     return words;
   }
 
-  int from(int index) {
+  int offsetOf(int index) {
     return index * stride;
   }
 
@@ -103,7 +105,7 @@ final class Frontier {
 
   long bytes() {
     return (long) words.length * Long.BYTES
-        + (long) Integer.BYTES * (next.length + heads.length + met.length);
+        + (long) Integer.BYTES * (next.length + heads.length + hashTable.length);
   }
 
   /**
@@ -111,11 +113,11 @@ final class Frontier {
    * dominates. Returns whether it was added.
    */
   boolean add(long[] configuration) {
-    if (2 * (size + 1) > met.length) {
+    if (2 * (size + 1) > hashTable.length) {
       grow();
     }
     int slot = slot(configuration, 0);
-    if (met[slot] != NONE || !comparesWell(configuration)) {
+    if (hashTable[slot] != NONE || !pruneUnlessDominated(configuration)) {
       return false;
     }
     if (size == next.length) {
@@ -126,9 +128,9 @@ final class Frontier {
     System.arraycopy(configuration, 0, words, size * stride, stride);
     next[size] = heads[state];
     heads[state] = size;
-    met[slot] = size;
+    hashTable[slot] = size;
     size++;
-    alive++;
+    liveCount++;
     return true;
   }
 
@@ -139,16 +141,16 @@ final class Frontier {
   boolean addOrJoin(long[] configuration, int maxSize) {
     int count = 0;
     int nearest = NONE;
-    int least = Integer.MAX_VALUE;
-    for (int i = last((int) configuration[0]); i != NONE; i = next[i]) {
+    int minDistance = Integer.MAX_VALUE;
+    for (int i = headOf((int) configuration[0]); i != NONE; i = next[i]) {
       if (isAlive(i)) {
         count++;
-        if (layout.isAsGood(words, i * stride, configuration, 0)) {
+        if (layout.dominates(words, i * stride, configuration, 0)) {
           return false;
         }
         int distance = layout.distance(words, i * stride, configuration);
-        if (distance < least) {
-          least = distance;
+        if (distance < minDistance) {
+          minDistance = distance;
           nearest = i;
         }
       }
@@ -165,22 +167,22 @@ final class Frontier {
    * Returns false if a configuration with the same state dominates {@code configuration}. Also
    * removes the compared configurations that it dominates.
    */
-  private boolean comparesWell(long[] configuration) {
+  private boolean pruneUnlessDominated(long[] configuration) {
     int state = (int) configuration[0];
     int previous = NONE;
-    int i = last(state);
-    for (int compared = 0; i != NONE && compared < COMPARED; compared++, i = next[i]) {
+    int i = headOf(state);
+    for (int compared = 0; i != NONE && compared < MAX_COMPARISONS; compared++, i = next[i]) {
       int from = i * stride;
-      if (layout.isAsGood(words, from, configuration, 0)) {
+      if (layout.dominates(words, from, configuration, 0)) {
         // By transitivity, this one also dominates those already removed for the new one.
         return false;
       }
-      if (!layout.isAsGood(configuration, 0, words, from)) {
+      if (!layout.dominates(configuration, 0, words, from)) {
         previous = i;
         continue;
       }
       words[from] = SUPERSEDED;
-      alive--;
+      liveCount--;
       if (previous == NONE) {
         heads[state] = next[i];
       } else {
@@ -195,29 +197,29 @@ final class Frontier {
    * burden. The best configuration of each state comes first, then the second best of each, and so
    * on.
    *
-   * @throws BudgetSpentException if the deadline passes; there can be millions of configurations
+   * @throws BudgetExceededException if the deadline passes; there can be millions of configurations
    */
   int[] best(int count, InFlight inFlight, Limits limits) {
-    long[] byBurden = new long[alive];
+    long[] byCost = new long[liveCount];
     int found = 0;
     for (int i = 0; i < size; i++) {
-      limits.look(i);
+      limits.checkPeriodically(i);
       if (isAlive(i)) {
-        long burden = layout.burden(words, i * stride, inFlight);
-        byBurden[found++] = burden << Integer.SIZE | i;
+        long cost = layout.cost(words, i * stride, inFlight);
+        byCost[found++] = cost << Integer.SIZE | i;
       }
     }
-    sort(byBurden, 0, found, limits);
+    sort(byCost, 0, found, limits);
     long[] byRank = new long[found];
     Map<Long, Integer> ranks = new HashMap<>();
     for (int i = 0; i < found; i++) {
-      limits.look(i);
-      long rank = ranks.merge(words[(int) byBurden[i] * stride], 1, Integer::sum);
+      limits.checkPeriodically(i);
+      long rank = ranks.merge(words[(int) byCost[i] * stride], 1, Integer::sum);
       byRank[i] = rank << Integer.SIZE | i;
     }
     sort(byRank, 0, found, limits);
     return Arrays.stream(byRank, 0, Math.min(count, found))
-        .mapToInt(key -> (int) byBurden[(int) key])
+        .mapToInt(key -> (int) byCost[(int) key])
         .toArray();
   }
 
@@ -226,7 +228,7 @@ final class Frontier {
    * cancelled. That sort detects and merges the sorted runs.
    */
   private static void sort(long[] keys, int from, int to, Limits limits) {
-    if (to - from > MANY) {
+    if (to - from > SORT_CHUNK_SIZE) {
       int middle = (from + to) >>> 1;
       sort(keys, from, middle, limits);
       sort(keys, middle, to, limits);
@@ -239,26 +241,26 @@ final class Frontier {
    * Returns the most recently added configuration with {@code state}, growing the table of list
    * heads if needed.
    */
-  private int last(int state) {
+  private int headOf(int state) {
     if (state >= heads.length) {
-      int known = heads.length;
-      heads = Arrays.copyOf(heads, Math.max(state + 1, 2 * known));
-      Arrays.fill(heads, known, heads.length, NONE);
+      int oldLength = heads.length;
+      heads = Arrays.copyOf(heads, Math.max(state + 1, 2 * oldLength));
+      Arrays.fill(heads, oldLength, heads.length, NONE);
     }
     return heads[state];
   }
 
   private void grow() {
-    met = none(2 * met.length);
+    hashTable = emptyTable(2 * hashTable.length);
     for (int i = 0; i < size; i++) {
       if (isAlive(i)) {
-        met[slot(words, i * stride)] = i;
+        hashTable[slot(words, i * stride)] = i;
       }
     }
   }
 
   /**
-   * Returns the slot of {@link #met} that holds a configuration, or the empty slot where it
+   * Returns the slot of {@link #hashTable} that holds a configuration, or the empty slot where it
    * belongs.
    */
   private int slot(long[] source, int from) {
@@ -267,16 +269,16 @@ final class Frontier {
       hash = (hash ^ source[from + i]) * 0x9e3779b97f4a7c15L;
       hash ^= hash >>> Integer.SIZE;
     }
-    int slot = (int) hash & (met.length - 1);
-    while (met[slot] != NONE && !isAt(met[slot] * stride, source, from)) {
-      slot = (slot + 1) & (met.length - 1);
+    int slot = (int) hash & (hashTable.length - 1);
+    while (hashTable[slot] != NONE && !equalsAt(hashTable[slot] * stride, source, from)) {
+      slot = (slot + 1) & (hashTable.length - 1);
     }
     return slot;
   }
 
-  private boolean isAt(int place, long[] source, int from) {
+  private boolean equalsAt(int offset, long[] source, int from) {
     for (int i = 0; i < width; i++) {
-      if (words[place + i] != source[from + i]) {
+      if (words[offset + i] != source[from + i]) {
         return false;
       }
     }

@@ -28,9 +28,9 @@ final class FrontierWalk {
     JOIN
   }
 
-  enum Ending {
-    ARRIVED,
-    DEAD,
+  enum Outcome {
+    REACHED_TARGET,
+    EMPTY_FRONTIER,
     /** There are too many distinct states for joining to bound the frontier. */
     OVERFLOWED
   }
@@ -39,16 +39,16 @@ final class FrontierWalk {
    * The limit on intermediate configurations per completion when dropping, as a multiple of the
    * width.
    */
-  private static final int DETOURS = 4;
+  private static final int MAX_INTERMEDIATE_FACTOR = 4;
 
   /**
    * The limit on intermediate configurations when joining, as a multiple of the width. It is needed
    * because only configurations with the same state can be joined.
    */
-  private static final int MAX_JOINED = 256;
+  private static final int MAX_JOINED_FACTOR = 256;
 
   /** The interval between checkpoints of the frontier, in events. */
-  private static final int SPACING = 64;
+  private static final int CHECKPOINT_INTERVAL = 64;
 
   /**
    * A saved frontier: its concatenated configurations, and whether none had been dropped so far.
@@ -60,7 +60,7 @@ final class FrontierWalk {
   private final ConfigurationLayout layout;
   private final Policy policy;
   private final BudgetMeter meter;
-  private final @Nullable PlacementTrail trail;
+  private final @Nullable LinearizationTrail trail;
   private final InFlight inFlight;
   private final Expansion expansion;
   private final TreeMap<Integer, Checkpoint> checkpoints = new TreeMap<>();
@@ -84,7 +84,7 @@ final class FrontierWalk {
       ConfigurationLayout layout,
       Policy policy,
       BudgetMeter meter,
-      @Nullable PlacementTrail trail) {
+      @Nullable LinearizationTrail trail) {
     this.timeline = timeline;
     this.layout = layout;
     this.policy = policy;
@@ -97,12 +97,12 @@ final class FrontierWalk {
     before = new Frontier(layout);
     configuration = new long[layout.stride];
     boolean unused = current.add(configuration);
-    meter.watch(this::bytes);
+    meter.trackMemory(this::bytes);
   }
 
   /**
-   * Returns the current position. After {@link Ending#DEAD}, it is the completion at which the
-   * frontier became empty.
+   * Returns the current position. After {@link Outcome#EMPTY_FRONTIER}, it is the completion at
+   * which the frontier became empty.
    */
   int position() {
     return position;
@@ -118,16 +118,16 @@ final class FrontierWalk {
   }
 
   /** Processes the events up to, but not including, position {@code target}. */
-  Ending advance(int target) {
+  Outcome advance(int target) {
     while (position < target) {
-      if (position % SPACING == 0) {
-        keep();
+      if (position % CHECKPOINT_INTERVAL == 0) {
+        saveCheckpoint();
       }
       int operation = timeline.operationAt(position);
       if (timeline.isCompletion(position)) {
-        Ending ending = complete(operation);
-        if (ending != Ending.ARRIVED) {
-          return ending;
+        Outcome outcome = complete(operation);
+        if (outcome != Outcome.REACHED_TARGET) {
+          return outcome;
         }
       } else if (!timeline.isIndeterminate(operation)) {
         invoke(operation);
@@ -135,7 +135,7 @@ final class FrontierWalk {
       position++;
       inFlight.moveTo(position);
     }
-    return Ending.ARRIVED;
+    return Outcome.REACHED_TARGET;
   }
 
   /** Backtracks to the last checkpoint at or before {@code target}, or to the beginning. */
@@ -143,14 +143,14 @@ final class FrontierWalk {
     Map.Entry<Integer, Checkpoint> last =
         Objects.requireNonNull(checkpoints.floorEntry(Math.max(0, target)));
     while (position > last.getKey()) {
-      meter.limits().look(position--);
+      meter.limits().checkPeriodically(position--);
       inFlight.moveTo(position);
     }
     exact = last.getValue().exact();
     long[] words = last.getValue().words();
     current.clear();
     for (int from = 0; from < words.length; from += layout.stride) {
-      meter.limits().look(from / layout.stride);
+      meter.limits().checkPeriodically(from / layout.stride);
       System.arraycopy(words, from, configuration, 0, layout.stride);
       boolean unused = current.add(configuration);
     }
@@ -165,24 +165,24 @@ final class FrontierWalk {
     while (!current.isAlive(alive)) {
       alive++;
     }
-    return current.words()[current.from(alive) + layout.width];
+    return current.words()[current.offsetOf(alive) + layout.width];
   }
 
   private void invoke(int operation) {
-    int slot = timeline.places[operation];
+    int slot = timeline.slotOrClass[operation];
     int word = slot >> ConfigurationLayout.WORD_SHIFT;
     int call = timeline.call(operation);
     StateSpace space = timeline.operations.space();
     long mayBit = space.isReadOnly(call) ? 0 : 1L << slot;
     long[] words = current.words();
     for (int i = 0; i < current.size(); i++) {
-      meter.limits().look(i);
+      meter.limits().checkPeriodically(i);
       if (current.isAlive(i)) {
-        int from = current.from(i);
-        words[from + layout.may + word] |= mayBit;
+        int from = current.offsetOf(i);
+        words[from + layout.mayOffset + word] |= mayBit;
         int state = (int) words[from];
         if (space.step(state, call) != state) {
-          words[from + layout.must + word] |= 1L << slot;
+          words[from + layout.mustOffset + word] |= 1L << slot;
         } else if (trail != null) {
           words[from + layout.width] = trail.add(words[from + layout.width], operation);
         }
@@ -194,57 +194,57 @@ final class FrontierWalk {
    * Processes the completion of {@code operation}: replaces the frontier with the reachable
    * configurations in which it has been linearized.
    */
-  private Ending complete(int operation) {
+  private Outcome complete(int operation) {
     after.clear();
     before.clear();
     for (int i = 0; i < current.size(); i++) {
-      meter.limits().look(i);
+      meter.limits().checkPeriodically(i);
       if (current.isAlive(i)) {
         current.get(i, configuration);
-        reach(configuration, operation);
+        addReached(configuration, operation);
       }
     }
     if (before.size() == 0) {
       meter.tick(); // Nothing to expand, but the budget must still be checked.
     }
-    Consumer<long[]> reach = reached -> reach(reached, operation);
+    Consumer<long[]> onSuccessor = reached -> addReached(reached, operation);
     for (int i = 0; i < before.size(); i++) {
       if (before.isAlive(i)) {
         meter.tick();
-        if (policy == Policy.JOIN && before.alive() > MAX_JOINED * width) {
-          return Ending.OVERFLOWED;
+        if (policy == Policy.JOIN && before.liveCount() > MAX_JOINED_FACTOR * width) {
+          return Outcome.OVERFLOWED;
         }
         before.get(i, configuration);
-        expansion.expand(configuration, operation, reach);
+        expansion.expand(configuration, operation, onSuccessor);
       }
     }
-    Frontier passed = after;
+    Frontier next = after;
     after = current;
-    current = passed;
-    if (policy == Policy.DROP && current.alive() > width) {
-      thin();
+    current = next;
+    if (policy == Policy.DROP && current.liveCount() > width) {
+      pruneToWidth();
     }
-    return current.alive() > 0 ? Ending.ARRIVED : Ending.DEAD;
+    return current.liveCount() > 0 ? Outcome.REACHED_TARGET : Outcome.EMPTY_FRONTIER;
   }
 
   /**
    * Adds a configuration to {@code before} if {@code operation} can still be linearized in it, and
    * to {@code after} if the operation is not required. Both can apply.
    */
-  private void reach(long[] reached, int operation) {
-    int slot = timeline.places[operation];
+  private void addReached(long[] reached, int operation) {
+    int slot = timeline.slotOrClass[operation];
     int word = slot >> ConfigurationLayout.WORD_SHIFT;
     long bit = 1L << slot;
-    boolean must = (reached[layout.must + word] & bit) != 0;
-    if (must || (reached[layout.may + word] & bit) != 0) {
-      if (policy == Policy.DROP && before.alive() >= DETOURS * width) {
+    boolean must = (reached[layout.mustOffset + word] & bit) != 0;
+    if (must || (reached[layout.mayOffset + word] & bit) != 0) {
+      if (policy == Policy.DROP && before.liveCount() >= MAX_INTERMEDIATE_FACTOR * width) {
         exact = false;
       } else {
         add(reached, before);
       }
     }
     if (!must) {
-      reached[layout.may + word] &= ~bit;
+      reached[layout.mayOffset + word] &= ~bit;
       add(reached, after);
     }
   }
@@ -253,27 +253,27 @@ final class FrontierWalk {
     boolean unused = policy == Policy.JOIN ? to.addOrJoin(reached, width) : to.add(reached);
   }
 
-  private void thin() {
+  private void pruneToWidth() {
     exact = false;
     after.clear();
     int chosen = 0;
     for (int index : current.best(width, inFlight, meter.limits())) {
-      meter.limits().look(chosen++);
+      meter.limits().checkPeriodically(chosen++);
       current.get(index, configuration);
       boolean unused = after.add(configuration);
     }
-    Frontier thinned = after;
+    Frontier pruned = after;
     after = current;
-    current = thinned;
+    current = pruned;
   }
 
-  private void keep() {
-    long[] words = new long[current.alive() * layout.stride];
+  private void saveCheckpoint() {
+    long[] words = new long[current.liveCount() * layout.stride];
     int to = 0;
     for (int i = 0; i < current.size(); i++) {
-      meter.limits().look(i);
+      meter.limits().checkPeriodically(i);
       if (current.isAlive(i)) {
-        System.arraycopy(current.words(), current.from(i), words, to, layout.stride);
+        System.arraycopy(current.words(), current.offsetOf(i), words, to, layout.stride);
         to += layout.stride;
       }
     }

@@ -18,7 +18,7 @@ final class InFlight {
   private final Timeline timeline;
   private final StateSpace space;
 
-  private final int[] byDeadline;
+  private final int[] byCompletion;
   private int count;
 
   private final int[] invoked;
@@ -29,8 +29,8 @@ final class InFlight {
   private final int[] bySlot;
 
   /**
-   * The keys of a cache for {@link #unchanging}, which is invalidated whenever an operation enters
-   * or leaves.
+   * The keys of a cache for {@link #noOpSlotsOffset}, which is invalidated whenever an operation
+   * enters or leaves.
    */
   private final int[] cachedStates = new int[1 << CACHE_BITS];
 
@@ -43,8 +43,8 @@ final class InFlight {
   InFlight(Timeline timeline, int words) {
     this.timeline = timeline;
     this.space = timeline.operations.space();
-    byDeadline = new int[timeline.slots];
-    bySlot = new int[timeline.slots];
+    byCompletion = new int[timeline.slotCount];
+    bySlot = new int[timeline.slotCount];
     invoked = new int[timeline.classes.length];
     blind = new long[words];
     this.words = words;
@@ -69,7 +69,7 @@ final class InFlight {
 
   /** Returns the {@code i}-th operation in flight, in order of completion. */
   int operation(int i) {
-    return byDeadline[i];
+    return byCompletion[i];
   }
 
   int inSlot(int slot) {
@@ -85,15 +85,15 @@ final class InFlight {
    * Returns the offset in {@link #cachedSlots} of the bit set of operations in flight that are
    * legal in {@code state} and leave it unchanged.
    */
-  int unchanging(int state) {
+  int noOpSlotsOffset(int state) {
     int entry = (state * 0x9e3779b9) >>> (Integer.SIZE - CACHE_BITS);
     int from = entry * words;
     if (cachedStates[entry] != state) {
       cachedStates[entry] = state;
       Arrays.fill(cachedSlots, from, from + words, 0);
       for (int i = 0; i < count; i++) {
-        if (space.step(state, timeline.call(byDeadline[i])) == state) {
-          int slot = timeline.places[byDeadline[i]];
+        if (space.step(state, timeline.call(byCompletion[i])) == state) {
+          int slot = timeline.slotOrClass[byCompletion[i]];
           cachedSlots[from + (slot >> ConfigurationLayout.WORD_SHIFT)] |= 1L << slot;
         }
       }
@@ -101,42 +101,42 @@ final class InFlight {
     return from;
   }
 
-  private void apply(int at, boolean leaves) {
-    int operation = timeline.operationAt(at);
+  private void apply(int index, boolean isLeaving) {
+    int operation = timeline.operationAt(index);
     int call = timeline.call(operation);
-    int place = timeline.places[operation];
+    int slotOrClass = timeline.slotOrClass[operation];
     if (timeline.isIndeterminate(operation)) {
-      invoked[place] += leaves ? -1 : 1;
+      invoked[slotOrClass] += isLeaving ? -1 : 1;
       return;
     }
     Arrays.fill(cachedStates, NONE);
     if (space.isBlind(call) && !space.isReadOnly(call)) {
-      blind[place >> ConfigurationLayout.WORD_SHIFT] ^= 1L << place;
+      blind[slotOrClass >> ConfigurationLayout.WORD_SHIFT] ^= 1L << slotOrClass;
     }
-    if (leaves) {
+    if (isLeaving) {
       remove(operation);
     } else {
-      bySlot[place] = operation;
+      bySlot[slotOrClass] = operation;
       insert(operation);
     }
   }
 
   private void insert(int operation) {
-    int due = timeline.operations.completion(operation);
-    int at = count++;
-    while (at > 0 && timeline.operations.completion(byDeadline[at - 1]) > due) {
-      byDeadline[at] = byDeadline[at - 1];
-      at--;
+    int completion = timeline.operations.completion(operation);
+    int index = count++;
+    while (index > 0 && timeline.operations.completion(byCompletion[index - 1]) > completion) {
+      byCompletion[index] = byCompletion[index - 1];
+      index--;
     }
-    byDeadline[at] = operation;
+    byCompletion[index] = operation;
   }
 
   private void remove(int operation) {
-    int at = 0;
-    while (byDeadline[at] != operation) {
-      at++;
+    int index = 0;
+    while (byCompletion[index] != operation) {
+      index++;
     }
     count--;
-    System.arraycopy(byDeadline, at + 1, byDeadline, at, count - at);
+    System.arraycopy(byCompletion, index + 1, byCompletion, index, count - index);
   }
 }

@@ -2,7 +2,7 @@ package dev.faultline.checkers.linearizability.search;
 
 import dev.faultline.checkers.linearizability.objects.ZoneAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.operations.ModelSpace;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Operations;
@@ -27,74 +27,78 @@ public final class Linearization {
   private Linearization() {}
 
   public static SearchResult decide(Operations operations, Limits limits) {
-    return switch (withoutSearch(operations)) {
+    return switch (decideWithoutSearch(operations)) {
       case ObjectAlgorithm.Ordered unused -> new SearchResult.Linearizable(0, operations.bytes());
       case ObjectAlgorithm.Contradiction contradiction ->
-          new SearchResult.Blocked(
+          new SearchResult.NotLinearizable(
               firstContradiction(
                   operations,
                   completions(operations, contradiction.operations()).max().orElse(-1),
                   limits),
               0,
               operations.bytes());
-      case ObjectAlgorithm.Undecided unused -> byPart(operations, limits);
+      case ObjectAlgorithm.Undecided unused -> searchByPartition(operations, limits);
     };
   }
 
-  public static ObjectAlgorithm.Conclusion withoutSearch(Operations operations) {
+  public static ObjectAlgorithm.Conclusion decideWithoutSearch(Operations operations) {
     return switch (operations.space()) {
       case RegisterSpace unused -> ZoneAlgorithm.decide(operations);
       case ModelSpace<?> space ->
-          space.model() instanceof ObjectAlgorithm object
-              ? object.decide(operations)
+          space.model() instanceof ObjectAlgorithm algorithm
+              ? algorithm.decide(operations)
               : ObjectAlgorithm.UNDECIDED;
     };
   }
 
-  private static SearchResult byPart(Operations operations, Limits limits) {
-    SearchResult whole = new SearchResult.Linearizable(0, operations.bytes());
-    for (int[] part : parts(operations)) {
-      whole = whole.and(Search.run(operations.only(part), limits));
+  private static SearchResult searchByPartition(Operations operations, Limits limits) {
+    SearchResult combined = new SearchResult.Linearizable(0, operations.bytes());
+    for (int[] partition : partitions(operations)) {
+      combined = combined.and(Search.run(operations.subset(partition), limits));
     }
-    return whole instanceof SearchResult.Blocked(int completion, long states, long bytes)
+    return combined instanceof SearchResult.NotLinearizable(int completion, long states, long bytes)
             && looksAhead(operations)
-        ? new SearchResult.Blocked(
+        ? new SearchResult.NotLinearizable(
             firstContradiction(operations, completion, limits), states, bytes)
-        : whole;
+        : combined;
   }
 
   /**
    * Groups the operations by partition of the object. Returns a single group if any call accesses
    * several partitions.
    */
-  public static List<int[]> parts(Operations operations) {
-    Map<Object, List<Integer>> parts = new LinkedHashMap<>();
+  public static List<int[]> partitions(Operations operations) {
+    Map<Object, List<Integer>> partitions = new LinkedHashMap<>();
     for (int i = 0; i < operations.size(); i++) {
-      Object part = operations.space().part(operations.call(i));
-      if (part == null) {
+      Object partition = operations.space().partition(operations.call(i));
+      if (partition == null) {
         return List.of(IntStream.range(0, operations.size()).toArray());
       }
-      parts.computeIfAbsent(part, unused -> new ArrayList<>()).add(i);
+      partitions.computeIfAbsent(partition, unused -> new ArrayList<>()).add(i);
     }
-    return parts.values().stream().map(part -> part.stream().mapToInt(i -> i).toArray()).toList();
+    return partitions.values().stream()
+        .map(partition -> partition.stream().mapToInt(i -> i).toArray())
+        .toList();
   }
 
   /**
    * Returns the earliest completion at which the history prefix is known to be non-linearizable, or
-   * a later one if time runs out. It is usually {@code likely}, the last completion of the witness,
-   * or the one before it, so these are tried before a binary search. It need not belong to the
-   * witness: it may be the result that rules out the last explanation for the witness.
+   * a later one if time runs out. It is usually {@code likelyCompletion}, the last completion of
+   * the witness, or the one before it, so these are tried before a binary search. It need not
+   * belong to the witness: it may be the result that rules out the last explanation for the
+   * witness.
    */
-  private static int firstContradiction(Operations operations, int likely, Limits limits) {
+  private static int firstContradiction(
+      Operations operations, int likelyCompletion, Limits limits) {
     int[] completions =
         completions(operations, IntStream.range(0, operations.size())).sorted().toArray();
     int low = 0;
     int high = completions.length - 1;
-    int guess = Math.min(Arrays.binarySearch(completions, likely), high - 1);
+    int guess = Math.min(Arrays.binarySearch(completions, likelyCompletion), high - 1);
     for (int tried = 0; low < high && !limits.isTimeUp(); tried++) {
       boolean guesses = tried < GUESSES && guess - tried >= low;
       int middle = guesses ? guess - tried : (low + high) >>> 1;
-      if (isKnownToContradict(operations.knownAt(completions[middle]), limits)) {
+      if (isKnownToContradict(operations.prefixUpTo(completions[middle]), limits)) {
         high = middle;
       } else {
         low = middle + 1;
@@ -110,25 +114,25 @@ public final class Linearization {
   private static boolean looksAhead(Operations operations) {
     return operations.space() instanceof ModelSpace<?> space
         && space.model() instanceof ObjectAlgorithm
-        && !operations.withFewerStates().equals(operations);
+        && !operations.specialized().equals(operations);
   }
 
-  private static IntStream completions(Operations operations, IntStream some) {
-    return some.filter(i -> !operations.isIndeterminate(i)).map(operations::completion);
+  private static IntStream completions(Operations operations, IntStream indexes) {
+    return indexes.filter(i -> !operations.isIndeterminate(i)).map(operations::completion);
   }
 
   private static boolean isKnownToContradict(Operations operations, Limits limits) {
     try {
-      return switch (withoutSearch(operations)) {
+      return switch (decideWithoutSearch(operations)) {
         case ObjectAlgorithm.Ordered unused -> false;
         case ObjectAlgorithm.Contradiction unused -> true;
         // Cases that the zone algorithm leaves undecided are quick to search; those of other
         // algorithms may not be.
         case ObjectAlgorithm.Undecided unused ->
             (operations.space() instanceof RegisterSpace || looksAhead(operations))
-                && Search.run(operations, limits) instanceof SearchResult.Blocked;
+                && Search.run(operations, limits) instanceof SearchResult.NotLinearizable;
       };
-    } catch (BudgetSpentException unused) {
+    } catch (BudgetExceededException unused) {
       return false;
     }
   }
@@ -144,20 +148,20 @@ public final class Linearization {
    */
   public static Optional<int[]> order(Operations operations, Limits limits) {
     try {
-      return found(operations, limits)
-          .filter(order -> operations.isOrder(order, limits))
+      return findOrder(operations, limits)
+          .filter(order -> operations.isLinearization(order, limits))
           .map(order -> Arrays.stream(order).map(operations::invocation).toArray());
-    } catch (BudgetSpentException | OutOfMemoryError unused) {
+    } catch (BudgetExceededException | OutOfMemoryError unused) {
       // No linearization can be shown, but the verdict stands.
       return Optional.empty();
     }
   }
 
-  private static Optional<int[]> found(Operations operations, Limits limits) {
-    return switch (withoutSearch(operations)) {
+  private static Optional<int[]> findOrder(Operations operations, Limits limits) {
+    return switch (decideWithoutSearch(operations)) {
       case ObjectAlgorithm.Ordered ordered -> Optional.of(ordered.order().get());
       case ObjectAlgorithm.Contradiction unused -> Optional.empty();
-      case ObjectAlgorithm.Undecided unused -> searched(operations, limits);
+      case ObjectAlgorithm.Undecided unused -> searchOrder(operations, limits);
     };
   }
 
@@ -165,24 +169,24 @@ public final class Linearization {
    * Searches for a linearization of each partition, and merges them by linearization point
    * (linearizability is local: Herlihy &amp; Wing 1990).
    */
-  private static Optional<int[]> searched(Operations operations, Limits limits) {
-    long[] byMoment = new long[operations.size()];
-    int[] placed = new int[operations.size()];
+  private static Optional<int[]> searchOrder(Operations operations, Limits limits) {
+    long[] byPoint = new long[operations.size()];
+    int[] linearized = new int[operations.size()];
     int count = 0;
-    for (int[] part : parts(operations)) {
-      Optional<int[]> order = Search.order(operations.only(part), limits);
+    for (int[] partition : partitions(operations)) {
+      Optional<int[]> order = Search.order(operations.subset(partition), limits);
       if (order.isEmpty()) {
         return Optional.empty();
       }
-      int moment = 0;
-      for (int one : order.get()) {
-        moment = Math.max(moment, operations.invocation(part[one]));
-        byMoment[count] = (long) moment << Integer.SIZE | count;
-        placed[count++] = part[one];
+      int point = 0;
+      for (int index : order.get()) {
+        point = Math.max(point, operations.invocation(partition[index]));
+        byPoint[count] = (long) point << Integer.SIZE | count;
+        linearized[count++] = partition[index];
       }
     }
-    Arrays.sort(byMoment, 0, count);
+    Arrays.sort(byPoint, 0, count);
     return Optional.of(
-        Arrays.stream(byMoment, 0, count).mapToInt(key -> placed[(int) key]).toArray());
+        Arrays.stream(byPoint, 0, count).mapToInt(key -> linearized[(int) key]).toArray());
   }
 }

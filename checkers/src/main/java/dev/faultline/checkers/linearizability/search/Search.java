@@ -1,7 +1,7 @@
 package dev.faultline.checkers.linearizability.search;
 
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -19,19 +19,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Search {
 
-  private static final int NARROW = 4;
+  private static final int INITIAL_WIDTH = 4;
 
   /** Each retry is eight times as wide as the one before. */
   private static final int WIDENING_BITS = 3;
 
-  private static final int FIRST_JOINS = 4;
+  private static final int INITIAL_JOIN_WIDTH = 4;
 
   /** How many events the first retry goes back; each further one goes back four times as far. */
-  private static final int FIRST_REWIND = 64;
+  private static final int INITIAL_REWIND = 64;
 
-  private static final int FURTHER_BITS = 2;
+  private static final int REWIND_GROWTH_BITS = 2;
 
-  private static final int MAX_BITS = 20;
+  private static final int MAX_GROWTH_BITS = 20;
 
   private final Timeline timeline;
   private final BudgetMeter meter;
@@ -52,23 +52,23 @@ public final class Search {
   /** The position up to which the proof pass keeps the width of its last retry. */
   private int wideUntil;
 
-  private Search(Operations operations, Limits limits, @Nullable PlacementTrail trail) {
+  private Search(Operations operations, Limits limits, @Nullable LinearizationTrail trail) {
     timeline = new Timeline(operations);
     layout = new ConfigurationLayout(timeline, trail != null);
     meter = new BudgetMeter(limits, timeline.bytes());
-    meter.watch(operations.space()::bytes);
+    meter.trackMemory(operations.space()::bytes);
     if (trail != null) {
-      meter.watch(trail::bytes);
+      meter.trackMemory(trail::bytes);
     }
     proof = new FrontierWalk(timeline, layout, FrontierWalk.Policy.DROP, meter, trail);
   }
 
   public static SearchResult run(Operations operations, Limits limits) {
     try {
-      return new Search(operations.withFewerStates(), limits, null).run();
-    } catch (BudgetSpentException unused) {
+      return new Search(operations.specialized(), limits, null).run();
+    } catch (BudgetExceededException unused) {
       // The budget ran out during setup.
-      return new SearchResult.GaveUp(false, 0, 0, operations.bytes());
+      return new SearchResult.BudgetExceeded(false, 0, 0, operations.bytes());
     }
   }
 
@@ -76,11 +76,11 @@ public final class Search {
    * Returns a linearization of {@code operations}, omitting the indeterminate operations that it
    * does not need. Returns empty if none exists or the search exceeds the limits.
    *
-   * @throws BudgetSpentException if the limits are exceeded during setup
+   * @throws BudgetExceededException if the limits are exceeded during setup
    */
   public static Optional<int[]> order(Operations operations, Limits limits) {
-    PlacementTrail trail = new PlacementTrail();
-    Search search = new Search(operations.withFewerStates(), limits, trail);
+    LinearizationTrail trail = new LinearizationTrail();
+    Search search = new Search(operations.specialized(), limits, trail);
     return search.run() instanceof SearchResult.Linearizable
         ? Optional.of(trail.order(search.proof.anyTrail()))
         : Optional.empty();
@@ -89,8 +89,8 @@ public final class Search {
   private SearchResult run() {
     try {
       return proveOrRefute();
-    } catch (BudgetSpentException unused) {
-      return new SearchResult.GaveUp(
+    } catch (BudgetExceededException unused) {
+      return new SearchResult.BudgetExceeded(
           meter.outOfMemory(),
           timeline.completionsBefore(Math.max(furthest, proof.position())),
           meter.states(),
@@ -99,30 +99,30 @@ public final class Search {
   }
 
   private SearchResult proveOrRefute() {
-    proof.setWidth(NARROW);
+    proof.setWidth(INITIAL_WIDTH);
     while (true) {
       boolean wide = proof.position() < wideUntil;
-      FrontierWalk.Ending ending = proof.advance(wide ? wideUntil : timeline.size());
-      if (ending == FrontierWalk.Ending.ARRIVED && proof.position() < timeline.size()) {
-        proof.setWidth(NARROW);
+      FrontierWalk.Outcome outcome = proof.advance(wide ? wideUntil : timeline.size());
+      if (outcome == FrontierWalk.Outcome.REACHED_TARGET && proof.position() < timeline.size()) {
+        proof.setWidth(INITIAL_WIDTH);
         continue;
       }
-      if (ending == FrontierWalk.Ending.ARRIVED) {
+      if (outcome == FrontierWalk.Outcome.REACHED_TARGET) {
         return new SearchResult.Linearizable(meter.states(), meter.peakBytes());
       }
-      int dead = proof.position();
+      int failurePosition = proof.position();
       if (proof.isExact()) {
-        return blocked(Math.max(furthest, dead));
+        return violationAt(Math.max(furthest, failurePosition));
       }
-      retries = dead > furthest + FIRST_REWIND ? 1 : retries + 1;
-      furthest = Math.max(furthest, dead);
+      retries = failurePosition > furthest + INITIAL_REWIND ? 1 : retries + 1;
+      furthest = Math.max(furthest, failurePosition);
       if (retries > 1 && refutes(retries - 2, furthest + 1)) {
-        return blocked(furthest);
+        return violationAt(furthest);
       }
       // Each retry backtracks further and uses a larger width.
-      proof.rewind(dead - grown(FIRST_REWIND, FURTHER_BITS, retries - 1));
-      proof.setWidth(grown(NARROW, WIDENING_BITS, retries));
-      wideUntil = Math.min(furthest + FIRST_REWIND, timeline.size());
+      proof.rewind(failurePosition - scaled(INITIAL_REWIND, REWIND_GROWTH_BITS, retries - 1));
+      proof.setWidth(scaled(INITIAL_WIDTH, WIDENING_BITS, retries));
+      wideUntil = Math.min(furthest + INITIAL_REWIND, timeline.size());
     }
   }
 
@@ -130,27 +130,27 @@ public final class Search {
    * Runs the refutation pass, and returns whether it proves that the history before position {@code
    * target} is not linearizable.
    */
-  private boolean refutes(int times, int target) {
+  private boolean refutes(int attempt, int target) {
     boolean first = refutation == null;
     if (refutation == null) {
       refutation = new FrontierWalk(timeline, layout, FrontierWalk.Policy.JOIN, meter, null);
     }
-    refutation.setWidth(grown(FIRST_JOINS, WIDENING_BITS, times));
-    if (!first && (times > 0 || overflowed)) {
+    refutation.setWidth(scaled(INITIAL_JOIN_WIDTH, WIDENING_BITS, attempt));
+    if (!first && (attempt > 0 || overflowed)) {
       int from = Math.min(refutation.position(), target - 1);
-      refutation.rewind(from - grown(FIRST_REWIND, FURTHER_BITS, times));
+      refutation.rewind(from - scaled(INITIAL_REWIND, REWIND_GROWTH_BITS, attempt));
     }
-    FrontierWalk.Ending ending = refutation.advance(target);
-    overflowed = ending == FrontierWalk.Ending.OVERFLOWED;
-    return ending == FrontierWalk.Ending.DEAD;
+    FrontierWalk.Outcome outcome = refutation.advance(target);
+    overflowed = outcome == FrontierWalk.Outcome.OVERFLOWED;
+    return outcome == FrontierWalk.Outcome.EMPTY_FRONTIER;
   }
 
-  private static int grown(int first, int bits, int times) {
-    return first << Math.min(bits * times, MAX_BITS);
+  private static int scaled(int first, int bits, int attempt) {
+    return first << Math.min(bits * attempt, MAX_GROWTH_BITS);
   }
 
-  private SearchResult blocked(int position) {
-    return new SearchResult.Blocked(
+  private SearchResult violationAt(int position) {
+    return new SearchResult.NotLinearizable(
         timeline.operations.completion(timeline.operationAt(position)),
         meter.states(),
         meter.peakBytes());

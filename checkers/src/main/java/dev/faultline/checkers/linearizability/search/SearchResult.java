@@ -12,8 +12,10 @@ public sealed interface SearchResult {
     long sum = states() + other.states();
     long peak = Math.max(peakBytes(), other.peakBytes());
     return switch (rank() > other.rank() ? this : other) {
-      case Blocked(int blocked, long unused, long unused2) -> new Blocked(blocked, sum, peak);
-      case GaveUp gaveUp -> new GaveUp(gaveUp.outOfMemory(), gaveUp.completionsPassed(), sum, peak);
+      case NotLinearizable(int completion, long unused, long unused2) ->
+          new NotLinearizable(completion, sum, peak);
+      case BudgetExceeded exceeded ->
+          new BudgetExceeded(exceeded.outOfMemory(), exceeded.completionsPassed(), sum, peak);
       case Linearizable unused -> new Linearizable(sum, peak);
     };
   }
@@ -24,8 +26,9 @@ public sealed interface SearchResult {
    */
   private long rank() {
     return switch (this) {
-      case Blocked(int blocked, long unused, long unused2) -> 2L + Integer.MAX_VALUE - blocked;
-      case GaveUp unused -> 1;
+      case NotLinearizable(int completion, long unused, long unused2) ->
+          2L + Integer.MAX_VALUE - completion;
+      case BudgetExceeded unused -> 1;
       case Linearizable unused -> 0;
     };
   }
@@ -33,15 +36,15 @@ public sealed interface SearchResult {
   record Linearizable(long states, long peakBytes) implements SearchResult {}
 
   /**
-   * The history up to and including event {@code blocked} is not linearizable. No shorter prefix is
-   * known to be non-linearizable.
+   * The history up to and including event {@code completion} is not linearizable. No shorter prefix
+   * is known to be non-linearizable.
    */
-  record Blocked(int blocked, long states, long peakBytes) implements SearchResult {}
+  record NotLinearizable(int completion, long states, long peakBytes) implements SearchResult {}
 
   /**
    * The search ran out of time or memory after linearizing the history through {@code
    * completionsPassed} completions.
    */
-  record GaveUp(boolean outOfMemory, int completionsPassed, long states, long peakBytes)
+  record BudgetExceeded(boolean outOfMemory, int completionsPassed, long states, long peakBytes)
       implements SearchResult {}
 }

@@ -19,9 +19,9 @@ final class Timeline {
   final Operations operations;
 
   /** For each operation, its slot if it completes, or its class if it is indeterminate. */
-  final int[] places;
+  final int[] slotOrClass;
 
-  final int slots;
+  final int slotCount;
 
   /** The members of each indeterminate class. */
   final int[][] classes;
@@ -31,12 +31,12 @@ final class Timeline {
 
   Timeline(Operations operations) {
     this.operations = operations;
-    places = new int[operations.size()];
+    slotOrClass = new int[operations.size()];
     events = operations.events();
-    slots = assignSlots();
+    slotCount = assignSlots();
     Map<Integer, List<Integer>> byCall = new LinkedHashMap<>();
-    for (int i = 0; i < places.length; i++) {
-      operations.limits().look(i);
+    for (int i = 0; i < slotOrClass.length; i++) {
+      operations.limits().checkPeriodically(i);
       if (operations.isIndeterminate(i)) {
         byCall.computeIfAbsent(call(i), unused -> new ArrayList<>()).add(i);
       }
@@ -46,7 +46,7 @@ final class Timeline {
     int number = 0;
     for (List<Integer> members : byCall.values()) {
       for (int member : members) {
-        places[member] = number;
+        slotOrClass[member] = number;
       }
       classes[number++] = members.stream().mapToInt(member -> member).toArray();
     }
@@ -81,23 +81,23 @@ final class Timeline {
   }
 
   long bytes() {
-    return (long) Integer.BYTES * (places.length + events.length) + operations.columnBytes();
+    return (long) Integer.BYTES * (slotOrClass.length + events.length) + operations.columnBytes();
   }
 
   private int assignSlots() {
     BitSet taken = new BitSet();
-    int most = 0;
+    int maxSlots = 0;
     for (int position = 0; position < events.length; position++) {
-      operations.limits().look(position);
+      operations.limits().checkPeriodically(position);
       int operation = operationAt(position);
       if (isCompletion(position)) {
-        taken.clear(places[operation]);
+        taken.clear(slotOrClass[operation]);
       } else if (!operations.isIndeterminate(operation)) {
-        places[operation] = taken.nextClearBit(0);
-        taken.set(places[operation]);
-        most = Math.max(most, taken.length());
+        slotOrClass[operation] = taken.nextClearBit(0);
+        taken.set(slotOrClass[operation]);
+        maxSlots = Math.max(maxSlots, taken.length());
       }
     }
-    return most;
+    return maxSlots;
   }
 }

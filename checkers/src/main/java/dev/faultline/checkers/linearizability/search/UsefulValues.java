@@ -39,56 +39,57 @@ final class UsefulValues {
   private final int[] stamps;
 
   /** The classes of indeterminate compare-and-sets, which require one value and write another. */
-  private final int[] conditional;
+  private final int[] casClasses;
 
   private int stamp;
-  private boolean anything;
+  private boolean allUseful;
 
   UsefulValues(RegisterSpace space, Timeline timeline, InFlight inFlight) {
     this.space = space;
     this.timeline = timeline;
     this.inFlight = inFlight;
-    stamps = new int[space.states()];
-    conditional =
+    stamps = new int[space.stateCount()];
+    casClasses =
         IntStream.range(0, timeline.classCalls.length)
-            .filter(i -> space.needs(timeline.classCalls[i]) != RegisterSpace.NONE)
+            .filter(i -> space.requires(timeline.classCalls[i]) != RegisterSpace.NONE)
             .filter(i -> !space.isReadOnly(timeline.classCalls[i]))
             .toArray();
   }
 
-  void aim(long[] configuration, ConfigurationLayout layout) {
+  void computeFor(long[] configuration, ConfigurationLayout layout) {
     stamp++;
-    anything = false;
+    allUseful = false;
     for (int i = 0; i < inFlight.count(); i++) {
       int operation = inFlight.operation(i);
-      int slot = timeline.places[operation];
+      int slot = timeline.slotOrClass[operation];
       int word = slot >> ConfigurationLayout.WORD_SHIFT;
-      long usable = configuration[layout.may + word] | configuration[layout.must + word];
+      long usable =
+          configuration[layout.mayOffset + word] | configuration[layout.mustOffset + word];
       if ((usable & 1L << slot) != 0) {
         int call = timeline.call(operation);
-        if (space.needs(call) != RegisterSpace.NONE) {
-          stamps[space.needs(call)] = stamp;
+        if (space.requires(call) != RegisterSpace.NONE) {
+          stamps[space.requires(call)] = stamp;
         }
-        anything |= space.refutes(call) != RegisterSpace.NONE;
+        allUseful |= space.excludes(call) != RegisterSpace.NONE;
       }
     }
-    while (!anything && spreads()) {
+    while (!allUseful && propagate()) {
       // Iterate to a fixed point.
     }
   }
 
-  boolean isOfUse(int value) {
-    return anything || stamps[value] == stamp;
+  boolean isUseful(int value) {
+    return allUseful || stamps[value] == stamp;
   }
 
-  private boolean spreads() {
+  private boolean propagate() {
     boolean added = false;
-    for (int i : conditional) {
+    for (int i : casClasses) {
       int call = timeline.classCalls[i];
       if (inFlight.invoked(i) > 0
-          && stamps[space.leaves(call)] == stamp
-          && stamps[space.needs(call)] != stamp) {
-        stamps[space.needs(call)] = stamp;
+          && stamps[space.writes(call)] == stamp
+          && stamps[space.requires(call)] != stamp) {
+        stamps[space.requires(call)] = stamp;
         added = true;
       }
     }

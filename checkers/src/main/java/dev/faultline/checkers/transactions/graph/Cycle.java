@@ -23,23 +23,23 @@ public final class Cycle {
   /** Creates a cycle of the narrowest class that its {@code kinds} of edges belong to. */
   public static Cycle classified(int[] nodes, int[] kinds) {
     int all = IntStream.of(kinds).reduce(0, (one, other) -> one | other);
-    long misses = IntStream.of(kinds).filter(kind -> kind == Dependency.RW).count();
+    long rwCount = IntStream.of(kinds).filter(kind -> kind == Dependency.RW).count();
     boolean areAdjacent =
         IntStream.range(0, kinds.length)
             .anyMatch(i -> (kinds[i] & kinds[(i + 1) % kinds.length]) == Dependency.RW);
-    CycleClass.Form form =
+    CycleClass.Variant form =
         (all & Dependency.REALTIME) != 0
-            ? CycleClass.Form.REAL_TIME
+            ? CycleClass.Variant.REAL_TIME
             : (all & Dependency.PROCESS) != 0
-                ? CycleClass.Form.PROCESS_ORDER
-                : CycleClass.Form.DATA;
+                ? CycleClass.Variant.PROCESS_ORDER
+                : CycleClass.Variant.DATA;
     CycleClass narrowest;
-    if (misses == 0) {
-      narrowest = (all & Dependency.WR) == 0 ? CycleClass.writes(form) : CycleClass.reads(form);
-    } else if (misses == 1) {
-      narrowest = CycleClass.single(form);
+    if (rwCount == 0) {
+      narrowest = (all & Dependency.WR) == 0 ? CycleClass.g0(form) : CycleClass.g1c(form);
+    } else if (rwCount == 1) {
+      narrowest = CycleClass.gSingle(form);
     } else {
-      narrowest = areAdjacent ? CycleClass.any(form) : CycleClass.nonadjacent(form);
+      narrowest = areAdjacent ? CycleClass.g2(form) : CycleClass.gNonadjacent(form);
     }
     return new Cycle(narrowest.anomaly(), nodes, kinds);
   }
@@ -54,7 +54,7 @@ public final class Cycle {
   }
 
   /** Returns a copy of this cycle classified as the anomaly {@code other}. */
-  public Cycle as(Anomaly other) {
+  public Cycle withAnomaly(Anomaly other) {
     return new Cycle(other, nodes, kinds);
   }
 
@@ -62,17 +62,17 @@ public final class Cycle {
     return nodes.length;
   }
 
-  /** Returns the transaction at index {@code place}, modulo the cycle's length. */
-  public int node(int place) {
-    return nodes[place % nodes.length];
+  /** Returns the transaction at index {@code index}, modulo the cycle's length. */
+  public int node(int index) {
+    return nodes[index % nodes.length];
   }
 
   /**
-   * Returns the single {@link Dependency} kind of the edge from {@code place} to the next
+   * Returns the single {@link Dependency} kind of the edge from {@code index} to the next
    * transaction.
    */
-  public int kind(int place) {
-    return kinds[place];
+  public int kind(int index) {
+    return kinds[index];
   }
 
   boolean isSimple() {
@@ -83,7 +83,7 @@ public final class Cycle {
    * Translates this cycle from a subgraph to the full graph, replacing each node with its entry in
    * {@code members}.
    */
-  Cycle of(int[] members) {
+  Cycle mapNodes(int[] members) {
     return new Cycle(anomaly, IntStream.of(nodes).map(node -> members[node]).toArray(), kinds);
   }
 
@@ -91,26 +91,26 @@ public final class Cycle {
    * Returns this cycle with consecutive real-time edges merged, and likewise consecutive process
    * edges. Both orders are transitive, but the graph contains only edges to direct successors.
    */
-  Cycle joined() {
+  Cycle mergeTransitiveEdges() {
     int length = nodes.length;
     int first = 0; // Start where no run of edges wraps around.
-    while (first < length && joins(kinds[(first + length - 1) % length], kinds[first])) {
+    while (first < length && canMerge(kinds[(first + length - 1) % length], kinds[first])) {
       first++;
     }
-    int[] keptNodes = new int[length];
-    int[] keptKinds = new int[length];
-    int kept = 0;
+    int[] mergedNodes = new int[length];
+    int[] mergedKinds = new int[length];
+    int size = 0;
     for (int i = 0; i < length; i++) {
       int at = (first + i) % length;
-      if (kept == 0 || !joins(keptKinds[kept - 1], kinds[at])) {
-        keptNodes[kept] = nodes[at];
-        keptKinds[kept++] = kinds[at];
+      if (size == 0 || !canMerge(mergedKinds[size - 1], kinds[at])) {
+        mergedNodes[size] = nodes[at];
+        mergedKinds[size++] = kinds[at];
       }
     }
-    return new Cycle(anomaly, Arrays.copyOf(keptNodes, kept), Arrays.copyOf(keptKinds, kept));
+    return new Cycle(anomaly, Arrays.copyOf(mergedNodes, size), Arrays.copyOf(mergedKinds, size));
   }
 
-  private static boolean joins(int kind, int next) {
+  private static boolean canMerge(int kind, int next) {
     return kind == next && (kind == Dependency.REALTIME || kind == Dependency.PROCESS);
   }
 
@@ -118,7 +118,7 @@ public final class Cycle {
   public String toString() {
     StringBuilder out = new StringBuilder(anomaly.word()).append(':');
     for (int i = 0; i < nodes.length; i++) {
-      out.append(' ').append(nodes[i]).append(" -").append(Dependency.word(kinds[i])).append("->");
+      out.append(' ').append(nodes[i]).append(" -").append(Dependency.label(kinds[i])).append("->");
     }
     return out.append(' ').append(nodes[0]).toString();
   }

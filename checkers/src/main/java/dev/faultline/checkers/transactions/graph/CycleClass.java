@@ -15,17 +15,22 @@ import java.util.List;
  * path.
  *
  * @param anomaly the anomaly that such a cycle represents
- * @param needs the starting edge must have one of these kinds
- * @param lacks the starting edge must have none of these kinds, because the cycle would then belong
- *     to a simpler class
- * @param way the edge kinds allowed on the return path
- * @param apart whether the return path may also use anti-dependencies, provided that no two are
- *     adjacent
+ * @param requiredStartKinds the starting edge must have one of these kinds
+ * @param forbiddenStartKinds the starting edge must have none of these kinds, because the cycle
+ *     would then belong to a simpler class
+ * @param pathKinds the edge kinds allowed on the return path
+ * @param allowsNonadjacentRw whether the return path may also use anti-dependencies, provided that
+ *     no two are adjacent
  */
-record CycleClass(Anomaly anomaly, int needs, int lacks, int way, boolean apart) {
+record CycleClass(
+    Anomaly anomaly,
+    int requiredStartKinds,
+    int forbiddenStartKinds,
+    int pathKinds,
+    boolean allowsNonadjacentRw) {
 
   /** The order that is added to the data dependencies: none, process order or real-time order. */
-  enum Form {
+  enum Variant {
     DATA(0, ""),
     PROCESS_ORDER(PROCESS, "-process"),
     REAL_TIME(REALTIME, "-realtime");
@@ -33,7 +38,7 @@ record CycleClass(Anomaly anomaly, int needs, int lacks, int way, boolean apart)
     private final int kind;
     private final String suffix;
 
-    Form(int kind, String suffix) {
+    Variant(int kind, String suffix) {
       this.kind = kind;
       this.suffix = suffix;
     }
@@ -42,60 +47,60 @@ record CycleClass(Anomaly anomaly, int needs, int lacks, int way, boolean apart)
       return kind;
     }
 
-    private Anomaly anomaly(String ofData) {
-      return Anomaly.named(ofData + suffix).orElseThrow();
+    private Anomaly anomaly(String baseName) {
+      return Anomaly.named(baseName + suffix).orElseThrow();
     }
   }
 
-  private static final int DATA_BUT_RW = WW | WR;
+  private static final int WW_OR_WR = WW | WR;
 
-  /** Returns the cycle classes of {@code form}, the most severe first. */
-  static List<CycleClass> of(Form form) {
-    return List.of(writes(form), reads(form), single(form), nonadjacent(form), any(form));
+  /** Returns the cycle classes of {@code variant}, the most severe first. */
+  static List<CycleClass> of(Variant variant) {
+    return List.of(g0(variant), g1c(variant), gSingle(variant), gNonadjacent(variant), g2(variant));
   }
 
-  static CycleClass writes(Form form) {
-    return form == Form.DATA
+  static CycleClass g0(Variant variant) {
+    return variant == Variant.DATA
         ? new CycleClass(Anomaly.G0, WW, 0, WW, false)
-        : new CycleClass(form.anomaly("G0"), form.kind, WW, WW | form.kind, false);
+        : new CycleClass(variant.anomaly("G0"), variant.kind, WW, WW | variant.kind, false);
   }
 
-  static CycleClass reads(Form form) {
-    int way = DATA_BUT_RW | form.kind;
-    return form == Form.DATA
-        ? new CycleClass(Anomaly.G1C, WR, WW, way, false)
-        : new CycleClass(form.anomaly("G1c"), form.kind, DATA_BUT_RW, way, false);
+  static CycleClass g1c(Variant variant) {
+    int pathKinds = WW_OR_WR | variant.kind;
+    return variant == Variant.DATA
+        ? new CycleClass(Anomaly.G1C, WR, WW, pathKinds, false)
+        : new CycleClass(variant.anomaly("G1c"), variant.kind, WW_OR_WR, pathKinds, false);
   }
 
-  static CycleClass single(Form form) {
-    int way = DATA_BUT_RW | form.kind;
-    return new CycleClass(form.anomaly("G-single-item"), RW, DATA_BUT_RW, way, false);
+  static CycleClass gSingle(Variant variant) {
+    int pathKinds = WW_OR_WR | variant.kind;
+    return new CycleClass(variant.anomaly("G-single-item"), RW, WW_OR_WR, pathKinds, false);
   }
 
-  static CycleClass nonadjacent(Form form) {
-    int way = DATA_BUT_RW | form.kind;
-    return new CycleClass(form.anomaly("G-nonadjacent-item"), RW, DATA_BUT_RW, way, true);
+  static CycleClass gNonadjacent(Variant variant) {
+    int pathKinds = WW_OR_WR | variant.kind;
+    return new CycleClass(variant.anomaly("G-nonadjacent-item"), RW, WW_OR_WR, pathKinds, true);
   }
 
-  static CycleClass any(Form form) {
-    int way = DATA_BUT_RW | RW | form.kind;
-    return new CycleClass(form.anomaly("G2-item"), RW, DATA_BUT_RW, way, false);
+  static CycleClass g2(Variant variant) {
+    int pathKinds = WW_OR_WR | RW | variant.kind;
+    return new CycleClass(variant.anomaly("G2-item"), RW, WW_OR_WR, pathKinds, false);
   }
 
   boolean canStart(int kinds) {
-    return (kinds & needs) != 0 && (kinds & lacks) == 0;
+    return (kinds & requiredStartKinds) != 0 && (kinds & forbiddenStartKinds) == 0;
   }
 
-  boolean isOnWay(int kinds) {
-    return (kinds & way) != 0;
+  boolean isAllowedOnPath(int kinds) {
+    return (kinds & pathKinds) != 0;
   }
 
   int startKind(int kinds) {
-    return Integer.lowestOneBit(kinds & needs);
+    return Integer.lowestOneBit(kinds & requiredStartKinds);
   }
 
-  int wayKind(int kinds) {
-    return Integer.lowestOneBit(kinds & way);
+  int pathKind(int kinds) {
+    return Integer.lowestOneBit(kinds & pathKinds);
   }
 
   /**
@@ -104,19 +109,19 @@ record CycleClass(Anomaly anomaly, int needs, int lacks, int way, boolean apart)
    * state {@code 2n + 1} is node {@code n} reached by an anti-dependency and state {@code 2n} is
    * node {@code n} reached by another edge.
    */
-  int[] within(DependencyGraph graph, Deadline deadline) {
-    if (needs != RW || isOnWay(RW)) {
-      return graph.components(way | needs, deadline);
+  int[] componentIds(DependencyGraph graph, Deadline deadline) {
+    if (requiredStartKinds != RW || isAllowedOnPath(RW)) {
+      return graph.components(pathKinds | requiredStartKinds, deadline);
     }
     return StrongComponents.of(
         new Digraph(
             2 * graph.nodes(),
             state -> 2 * (graph.end(state >> 1) - graph.start(state >> 1)),
-            (state, place) -> {
+            (state, slot) -> {
               int node = state >> 1;
-              int edge = graph.start(node) + (place >> 1);
-              if ((place & 1) == 0) {
-                return isOnWay(graph.kinds(edge)) ? 2 * graph.target(edge) : -1;
+              int edge = graph.start(node) + (slot >> 1);
+              if ((slot & 1) == 0) {
+                return isAllowedOnPath(graph.kinds(edge)) ? 2 * graph.target(edge) : -1;
               }
               // The edges into and out of a junction together form one anti-dependency.
               boolean isFree = graph.isJunction(node) == ((state & 1) == 1);

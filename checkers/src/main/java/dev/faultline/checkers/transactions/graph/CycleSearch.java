@@ -1,6 +1,6 @@
 package dev.faultline.checkers.transactions.graph;
 
-import dev.faultline.checkers.transactions.graph.CycleClass.Form;
+import dev.faultline.checkers.transactions.graph.CycleClass.Variant;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import dev.faultline.checkers.transactions.models.ModelLattice;
 import java.util.ArrayList;
@@ -15,11 +15,12 @@ import java.util.Set;
  * reported after G0.
  *
  * @param graph the dependency graph
- * @param orders the orders that the graph contains in addition to data dependencies, as a bit mask
- *     of {@link Dependency#PROCESS} and {@link Dependency#REALTIME}
- * @param deadline when to stop; {@link Deadline#struck} reports whether the search was cut short
+ * @param orderMask the orders that the graph contains in addition to data dependencies, as a bit
+ *     mask of {@link Dependency#PROCESS} and {@link Dependency#REALTIME}
+ * @param deadline when to stop; {@link Deadline#workTimedOut} reports whether the search was cut
+ *     short
  */
-public record CycleSearch(DependencyGraph graph, int orders, Deadline deadline) {
+public record CycleSearch(DependencyGraph graph, int orderMask, Deadline deadline) {
 
   /**
    * Returns one cycle of each class found in {@code component}, the most severe first.
@@ -29,25 +30,26 @@ public record CycleSearch(DependencyGraph graph, int orders, Deadline deadline) 
   public List<Cycle> search(int[] component) {
     List<Cycle> found = new ArrayList<>();
     try {
-      search(graph.among(component, deadline), found);
+      search(graph.subgraph(component, deadline), found);
     } catch (Deadline.OutOfTimeException unused) {
       // Return the cycles found so far.
     }
-    return found.stream().map(cycle -> cycle.of(component)).toList();
+    return found.stream().map(cycle -> cycle.mapNodes(component)).toList();
   }
 
   private void search(DependencyGraph component, List<Cycle> found) {
     Set<Anomaly> known = EnumSet.noneOf(Anomaly.class);
-    for (Form form : Form.values()) {
-      for (CycleClass wanted : CycleClass.of(form)) {
-        boolean isAsked = (form.kind() & ~orders) == 0 && !known.contains(wanted.anomaly());
+    for (Variant variant : Variant.values()) {
+      for (CycleClass cycleClass : CycleClass.of(variant)) {
+        boolean shouldSearch =
+            (variant.kind() & ~orderMask) == 0 && !known.contains(cycleClass.anomaly());
         Cycle cycle =
-            isAsked && !deadline.isOver()
-                ? new WitnessSearch(component, wanted, deadline).shortest()
+            shouldSearch && !deadline.isExpired()
+                ? new ShortestCycleSearch(component, cycleClass, deadline).shortest()
                 : null;
         if (cycle != null) {
           found.add(cycle);
-          known.addAll(ModelLattice.implied(wanted.anomaly()));
+          known.addAll(ModelLattice.implied(cycleClass.anomaly()));
         }
       }
     }

@@ -4,20 +4,20 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time limit of a search. Call {@link #isOver}, which reads the clock every time, before
+ * The time limit of a search. Call {@link #isExpired}, which reads the clock every time, before
  * starting a piece of work. Call {@link #check}, which reads it only periodically, after each small
  * step. This class is not thread-safe.
  */
 public final class Deadline {
 
   /** Mask for reading the clock once every 2,048 small steps, which take tens of microseconds. */
-  private static final int LOOK_MASK = (1 << 11) - 1;
+  private static final int CLOCK_CHECK_MASK = (1 << 11) - 1;
 
   private final long nanoTime;
   private final LongSupplier clock;
-  private final @Nullable Deadline whole;
-  private boolean over;
-  private boolean struck;
+  private final @Nullable Deadline parent;
+  private boolean expired;
+  private boolean workTimedOut;
   private int steps;
 
   /** Creates a deadline at {@code nanoTime}, as measured by {@link System#nanoTime}. */
@@ -45,10 +45,10 @@ public final class Deadline {
     }
   }
 
-  private Deadline(long nanoTime, LongSupplier clock, @Nullable Deadline whole) {
+  private Deadline(long nanoTime, LongSupplier clock, @Nullable Deadline parent) {
     this.nanoTime = nanoTime;
     this.clock = clock;
-    this.whole = whole;
+    this.parent = parent;
   }
 
   /** Returns a deadline that never expires, for work that is too small to need cancellation. */
@@ -71,14 +71,14 @@ public final class Deadline {
    * Returns whether the deadline has passed. A true result is permanent, and records that the
    * caller's work was cut short.
    */
-  public boolean isOver() {
-    if (!over && clock.getAsLong() - nanoTime > 0) {
-      over = true;
-      for (Deadline each = this; each != null; each = each.whole) {
-        each.struck = true;
+  public boolean isExpired() {
+    if (!expired && clock.getAsLong() - nanoTime > 0) {
+      expired = true;
+      for (Deadline each = this; each != null; each = each.parent) {
+        each.workTimedOut = true;
       }
     }
-    return over;
+    return expired;
   }
 
   /**
@@ -87,7 +87,7 @@ public final class Deadline {
    * @throws OutOfTimeException if the deadline has passed
    */
   public void check() {
-    if ((++steps & LOOK_MASK) == 0 && isOver()) {
+    if ((++steps & CLOCK_CHECK_MASK) == 0 && isExpired()) {
       throw new OutOfTimeException();
     }
   }
@@ -95,7 +95,7 @@ public final class Deadline {
   /**
    * Returns whether any work was cut short by this deadline or by an earlier one derived from it.
    */
-  public boolean struck() {
-    return struck;
+  public boolean workTimedOut() {
+    return workTimedOut;
   }
 }

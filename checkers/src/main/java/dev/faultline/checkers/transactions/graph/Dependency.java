@@ -28,7 +28,7 @@ public final class Dependency {
   private Dependency() {}
 
   /** Returns the name of a single kind. */
-  public static String word(int kind) {
+  public static String label(int kind) {
     return switch (kind) {
       case WW -> "ww";
       case WR -> "wr";

@@ -68,7 +68,7 @@ public final class DependencyGraph {
     }
 
     /** Adds an anti-dependency from each of {@code readers} to each of {@code writers}. */
-    public void addAll(int[] readers, int[] writers) {
+    public void addAntiDependencies(int[] readers, int[] writers) {
       if (readers.length == 1) {
         for (int writer : writers) {
           add(readers[0], writer, Dependency.RW);
@@ -94,24 +94,24 @@ public final class DependencyGraph {
      *     Integer#MAX_VALUE} if the transaction should have no successors
      */
     public void addRealTime(int[] invocations, int[] completions) {
-      int moment = -1;
-      boolean isPast = true;
-      for (long event : inOrder(invocations, completions)) {
+      int timeJunction = -1;
+      boolean needsNewJunction = true;
+      for (long event : sortedEvents(invocations, completions)) {
         int transaction = (int) event & Integer.MAX_VALUE;
         boolean isCompletion = (event >> TRANSACTION_BITS & 1) == 1;
-        if (isCompletion && isPast) {
+        if (isCompletion && needsNewJunction) {
           int next = nodes++;
-          if (moment >= 0) {
-            add(moment, next, Dependency.REALTIME);
+          if (timeJunction >= 0) {
+            add(timeJunction, next, Dependency.REALTIME);
           }
-          moment = next;
+          timeJunction = next;
         }
         if (isCompletion) {
-          add(transaction, moment, Dependency.REALTIME);
-        } else if (moment >= 0) {
-          add(moment, transaction, Dependency.REALTIME);
+          add(transaction, timeJunction, Dependency.REALTIME);
+        } else if (timeJunction >= 0) {
+          add(timeJunction, transaction, Dependency.REALTIME);
         }
-        isPast = !isCompletion;
+        needsNewJunction = !isCompletion;
       }
     }
 
@@ -120,7 +120,7 @@ public final class DependencyGraph {
      * which is twice the event index plus one for a completion, with its transaction. Completions
      * after the last invocation are omitted.
      */
-    private static long[] inOrder(int[] invocations, int[] completions) {
+    private static long[] sortedEvents(int[] invocations, int[] completions) {
       int last = Arrays.stream(invocations).max().orElse(0);
       long[] events = new long[2 * invocations.length];
       int count = 0;
@@ -276,16 +276,16 @@ public final class DependencyGraph {
 
   /**
    * Returns each node's strongly connected component in the subgraph of edges with a kind in the
-   * mask {@code some}.
+   * mask {@code kindMask}.
    */
-  int[] components(int some, Deadline deadline) {
+  int[] components(int kindMask, Deadline deadline) {
     return StrongComponents.of(
         new Digraph(
             nodes(),
             node -> end(node) - start(node),
-            (node, place) -> {
-              int edge = start(node) + place;
-              return (kinds[edge] & some) == 0 ? -1 : targets[edge];
+            (node, index) -> {
+              int edge = start(node) + index;
+              return (kinds[edge] & kindMask) == 0 ? -1 : targets[edge];
             }),
         deadline);
   }
@@ -294,19 +294,19 @@ public final class DependencyGraph {
    * Returns the subgraph induced by the ascending {@code members}, with each node renumbered to its
    * index in that array.
    */
-  DependencyGraph among(int[] members, Deadline deadline) {
+  DependencyGraph subgraph(int[] members, Deadline deadline) {
     int junctions = (int) IntStream.of(members).filter(this::isJunction).count();
-    Builder part = new Builder(members.length - junctions, deadline);
-    part.nodes = members.length;
-    for (int place = 0; place < members.length; place++) {
-      for (int edge = start(members[place]); edge < end(members[place]); edge++) {
+    Builder builder = new Builder(members.length - junctions, deadline);
+    builder.nodes = members.length;
+    for (int index = 0; index < members.length; index++) {
+      for (int edge = start(members[index]); edge < end(members[index]); edge++) {
         deadline.check();
         int target = Arrays.binarySearch(members, targets[edge]);
         if (target >= 0) {
-          part.add(place, target, kinds[edge]);
+          builder.add(index, target, kinds[edge]);
         }
       }
     }
-    return part.build();
+    return builder.build();
   }
 }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 /** A growable array of {@code int}, which also serves as a stack. Not thread-safe. */
 public final class IntList {
 
-  private static final int FIRST_CAPACITY = 4;
+  private static final int INITIAL_CAPACITY = 4;
   private static final int[] EMPTY = {};
 
   private int[] values = EMPTY;
@@ -29,7 +29,7 @@ public final class IntList {
 
   public void add(int value) {
     if (size == values.length) {
-      values = Arrays.copyOf(values, Math.addExact(size, Math.max(size >> 1, FIRST_CAPACITY)));
+      values = Arrays.copyOf(values, Math.addExact(size, Math.max(size >> 1, INITIAL_CAPACITY)));
     }
     values[size++] = value;
   }

@@ -19,7 +19,7 @@ final class Reachability {
   private final DependencyGraph graph;
 
   /** The edge kinds allowed on a path. */
-  private final int way;
+  private final int pathKinds;
 
   private final Deadline deadline;
 
@@ -27,7 +27,7 @@ final class Reachability {
    * The strongly connected component of each node. Edges between components lead to smaller
    * numbers.
    */
-  private final int[] number;
+  private final int[] component;
 
   /** The nodes, sorted by component in topological order. */
   private final int[] order;
@@ -35,18 +35,18 @@ final class Reachability {
   /** For each component, the bits of the transactions that reach it. */
   private final long[] reached;
 
-  Reachability(DependencyGraph graph, int way, Deadline deadline) {
+  Reachability(DependencyGraph graph, int pathKinds, Deadline deadline) {
     this.graph = graph;
-    this.way = way;
+    this.pathKinds = pathKinds;
     this.deadline = deadline;
-    number = graph.components(way, deadline);
+    component = graph.components(pathKinds, deadline);
     order =
-        IntStream.range(0, number.length)
+        IntStream.range(0, component.length)
             .boxed()
-            .sorted(Comparator.comparingInt(node -> -number[node]))
+            .sorted(Comparator.comparingInt(node -> -component[node]))
             .mapToInt(Integer::intValue)
             .toArray();
-    reached = new long[number.length];
+    reached = new long[component.length];
   }
 
   void clear() {
@@ -54,18 +54,18 @@ final class Reachability {
   }
 
   /** Records that a starting edge of the transaction with {@code bit} leads to {@code node}. */
-  void start(int node, long bit) {
-    reached[number[node]] |= bit;
+  void addSource(int node, long bit) {
+    reached[component[node]] |= bit;
   }
 
   /** Propagates the bits along all paths, and returns the number of nodes and edges as the cost. */
-  int follow() {
+  int propagate() {
     for (int node : order) {
-      long bits = reached[number[node]];
+      long bits = reached[component[node]];
       for (int edge = graph.start(node); bits != 0 && edge < graph.end(node); edge++) {
         deadline.check();
-        if ((graph.kinds(edge) & way) != 0) {
-          reached[number[graph.target(edge)]] |= bits;
+        if ((graph.kinds(edge) & pathKinds) != 0) {
+          reached[component[graph.target(edge)]] |= bits;
         }
       }
     }
@@ -73,6 +73,6 @@ final class Reachability {
   }
 
   boolean isReached(int node, long bit) {
-    return (reached[number[node]] & bit) != 0;
+    return (reached[component[node]] & bit) != 0;
   }
 }

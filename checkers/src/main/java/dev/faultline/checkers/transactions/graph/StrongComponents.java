@@ -17,10 +17,10 @@ final class StrongComponents {
   /**
    * A directed graph, defined by functions.
    *
-   * @param places returns the number of successor slots of a node
+   * @param slotCount returns the number of successor slots of a node
    * @param successor returns the successor of a node in a given slot, or -1 if that slot is empty
    */
-  record Digraph(int nodes, IntUnaryOperator places, IntBinaryOperator successor) {}
+  record Digraph(int nodes, IntUnaryOperator slotCount, IntBinaryOperator successor) {}
 
   /**
    * The component of each finished node. For a node still on the stack, its negated discovery
@@ -38,19 +38,19 @@ final class StrongComponents {
    * The next successor slot to examine for each node. {@code caller} holds its parent in the
    * depth-first search.
    */
-  private final int[] place;
+  private final int[] nextSlot;
 
-  private final int[] caller;
+  private final int[] parent;
   private final int[] stack;
   private int stackSize;
-  private int entered;
-  private int finished;
+  private int discoveryCount;
+  private int componentCount;
 
   private StrongComponents(int nodes) {
     this.component = new int[nodes];
     this.low = new int[nodes];
-    this.place = new int[nodes];
-    this.caller = new int[nodes];
+    this.nextSlot = new int[nodes];
+    this.parent = new int[nodes];
     this.stack = new int[nodes];
   }
 
@@ -65,10 +65,10 @@ final class StrongComponents {
       int node = search.low[root] == 0 ? search.enter(root, NONE) : NONE;
       while (node != NONE) {
         deadline.check();
-        if (search.place[node] == graph.places().applyAsInt(node)) {
+        if (search.nextSlot[node] == graph.slotCount().applyAsInt(node)) {
           node = search.leave(node);
         } else {
-          int successor = graph.successor().applyAsInt(node, search.place[node]++);
+          int successor = graph.successor().applyAsInt(node, search.nextSlot[node]++);
           node = successor == NONE ? node : search.advance(node, successor);
         }
       }
@@ -77,9 +77,9 @@ final class StrongComponents {
   }
 
   private int enter(int node, int from) {
-    caller[node] = from;
-    low[node] = ++entered;
-    component[node] = -entered;
+    parent[node] = from;
+    low[node] = ++discoveryCount;
+    component[node] = -discoveryCount;
     stack[stackSize++] = node;
     return node;
   }
@@ -105,12 +105,12 @@ final class StrongComponents {
       int member;
       do {
         member = stack[--stackSize];
-        component[member] = finished;
+        component[member] = componentCount;
       } while (member != node);
-      finished++;
+      componentCount++;
     } else {
-      low[caller[node]] = Math.min(low[caller[node]], low[node]);
+      low[parent[node]] = Math.min(low[parent[node]], low[node]);
     }
-    return caller[node];
+    return parent[node];
   }
 }

@@ -34,7 +34,8 @@ public final class ModelLattice {
     WEAKER.forEach((model, weaker) ->
         PROHIBITED.put(
             model,
-            including(weaker.stream().flatMap(each -> each.proscribes().stream()).toList())));
+            withSpecialCases(
+                weaker.stream().flatMap(each -> each.proscribes().stream()).toList())));
   }
 
   private ModelLattice() {}
@@ -45,11 +46,11 @@ public final class ModelLattice {
     Map<E, Set<E>> closures = new EnumMap<>(type);
     for (E each : type.getEnumConstants()) {
       Set<E> closure = EnumSet.noneOf(type);
-      Deque<E> open = new ArrayDeque<>(List.of(each));
-      while (!open.isEmpty()) {
-        E next = open.remove();
+      Deque<E> queue = new ArrayDeque<>(List.of(each));
+      while (!queue.isEmpty()) {
+        E next = queue.remove();
         if (closure.add(next)) {
-          open.addAll(direct.apply(next));
+          queue.addAll(direct.apply(next));
         }
       }
       closures.put(each, Collections.unmodifiableSet(closure));
@@ -60,14 +61,14 @@ public final class ModelLattice {
   /**
    * The consistency models that a set of anomalies rules out.
    *
-   * @param not the weakest models that are ruled out, in alphabetical order
-   * @param alsoNot the stronger models, which are ruled out as a consequence
+   * @param weakest the weakest models that are ruled out, in alphabetical order
+   * @param stronger the stronger models, which are ruled out as a consequence
    */
-  public record Impossible(List<ConsistencyModel> not, List<ConsistencyModel> alsoNot) {
+  public record RuledOut(List<ConsistencyModel> weakest, List<ConsistencyModel> stronger) {
 
-    public Impossible {
-      not = List.copyOf(not);
-      alsoNot = List.copyOf(alsoNot);
+    public RuledOut {
+      weakest = List.copyOf(weakest);
+      stronger = List.copyOf(stronger);
     }
   }
 
@@ -77,7 +78,7 @@ public final class ModelLattice {
   }
 
   /** Returns {@code anomalies} together with all their special cases. */
-  public static Set<Anomaly> including(Collection<Anomaly> anomalies) {
+  public static Set<Anomaly> withSpecialCases(Collection<Anomaly> anomalies) {
     Set<Anomaly> all = EnumSet.noneOf(Anomaly.class);
     for (Anomaly anomaly : Anomaly.values()) {
       if (implied(anomaly).stream().anyMatch(anomalies::contains)) {
@@ -98,39 +99,39 @@ public final class ModelLattice {
   }
 
   /** Returns the models that the anomalies in {@code found} rule out. */
-  public static Impossible impossible(Collection<Anomaly> found) {
-    return impossible(found, Set.of(), ConsistencyModel.STRICT_SERIALIZABLE);
+  public static RuledOut ruledOutBy(Collection<Anomaly> found) {
+    return ruledOutBy(found, Set.of(), ConsistencyModel.STRICT_SERIALIZABLE);
   }
 
   /**
    * Returns the models ruled out by two sets of anomalies. Those in {@code found} count against
    * every model. Those in {@code assumed} were derived by assuming a guarantee of the model {@code
-   * promising}, so they count only against that model and stronger ones.
+   * assumedModel}, so they count only against that model and stronger ones.
    */
-  public static Impossible impossible(
-      Collection<Anomaly> found, Collection<Anomaly> assumed, ConsistencyModel promising) {
-    Set<ConsistencyModel> out = EnumSet.noneOf(ConsistencyModel.class);
+  public static RuledOut ruledOutBy(
+      Collection<Anomaly> found, Collection<Anomaly> assumed, ConsistencyModel assumedModel) {
+    Set<ConsistencyModel> excluded = EnumSet.noneOf(ConsistencyModel.class);
     for (ConsistencyModel model : ConsistencyModel.values()) {
       Set<Anomaly> prohibited = prohibited(model);
       if (prohibited.stream().anyMatch(found::contains)
-          || (implies(model, promising) && prohibited.stream().anyMatch(assumed::contains))) {
-        out.add(model);
+          || (implies(model, assumedModel) && prohibited.stream().anyMatch(assumed::contains))) {
+        excluded.add(model);
       }
     }
-    return weakestFirst(out);
+    return partitionWeakest(excluded);
   }
 
-  /** Separates the weakest of the models that are ruled {@code out} from the others. */
-  public static Impossible weakestFirst(Set<ConsistencyModel> out) {
-    List<ConsistencyModel> not = new ArrayList<>();
-    List<ConsistencyModel> alsoNot = new ArrayList<>();
-    out.stream()
+  /** Separates the weakest of the models that are ruled {@code excluded} from the others. */
+  public static RuledOut partitionWeakest(Set<ConsistencyModel> excluded) {
+    List<ConsistencyModel> weakest = new ArrayList<>();
+    List<ConsistencyModel> stronger = new ArrayList<>();
+    excluded.stream()
         .sorted(Comparator.comparing(ConsistencyModel::word))
-        .forEach(model -> (isWeakest(model, out) ? not : alsoNot).add(model));
-    return new Impossible(not, alsoNot);
+        .forEach(model -> (isWeakest(model, excluded) ? weakest : stronger).add(model));
+    return new RuledOut(weakest, stronger);
   }
 
-  private static boolean isWeakest(ConsistencyModel model, Set<ConsistencyModel> among) {
-    return among.stream().noneMatch(other -> other != model && implies(model, other));
+  private static boolean isWeakest(ConsistencyModel model, Set<ConsistencyModel> models) {
+    return models.stream().noneMatch(other -> other != model && implies(model, other));
   }
 }

@@ -55,7 +55,7 @@ final class CaseAnalysis {
   private final List<List<Edge>> edges;
 
   /** One pair of writes for each two transactions whose order is neither known nor assumed. */
-  private final List<Order> open = new ArrayList<>();
+  private final List<Order> undecidedPairs = new ArrayList<>();
 
   private long steps;
   private boolean foundOrder;
@@ -113,7 +113,7 @@ final class CaseAnalysis {
         }
       }
     }
-    open.addAll(pairs.values());
+    undecidedPairs.addAll(pairs.values());
     for (int t = 0; t < history.size; t++) {
       for (int later = 0; later < history.size; later++) {
         if (history.completion[t] < history.invocation[later]) {
@@ -196,51 +196,55 @@ final class CaseAnalysis {
 
   /** Removes the edges of {@code order}, which must be the latest assumption. */
   private void retract(Order order) {
-    for (List<Edge> some : edges) {
-      while (!some.isEmpty() && order.equals(some.getLast().assumed)) {
-        some.removeLast();
+    for (List<Edge> outgoing : edges) {
+      while (!outgoing.isEmpty() && order.equals(outgoing.getLast().assumed)) {
+        outgoing.removeLast();
       }
     }
   }
 
   /** Returns a cycle for each way to complete the current assumptions, or null if it gives up. */
   private @Nullable List<List<Edge>> split() {
-    if (open.isEmpty() || steps >= MAX_STEPS) {
+    if (undecidedPairs.isEmpty() || steps >= MAX_STEPS) {
       foundOrder = steps < MAX_STEPS;
       return null;
     }
     Order pair = mostConstrained();
-    int index = open.indexOf(pair);
-    open.remove(index);
+    int index = undecidedPairs.indexOf(pair);
+    undecidedPairs.remove(index);
     List<List<Edge>> cycles = new ArrayList<>();
     for (Order order : List.of(pair, pair.opposite())) {
       List<Edge> cycle = assume(order);
-      List<List<Edge>> below = cycle != null ? List.of(cycle) : split();
+      List<List<Edge>> subcaseCycles = cycle != null ? List.of(cycle) : split();
       retract(order);
-      if (below == null
-          || below.stream().flatMap(List::stream).noneMatch(edge -> order.equals(edge.assumed))) {
-        open.add(index, pair);
-        return below; // The order of this pair is irrelevant.
+      if (subcaseCycles == null
+          || subcaseCycles.stream()
+              .flatMap(List::stream)
+              .noneMatch(edge -> order.equals(edge.assumed))) {
+        undecidedPairs.add(index, pair);
+        return subcaseCycles; // The order of this pair is irrelevant.
       }
-      cycles.addAll(below.size() < cycles.size() ? 0 : cycles.size(), below); // Simple cases first.
+      cycles.addAll(
+          subcaseCycles.size() < cycles.size() ? 0 : cycles.size(),
+          subcaseCycles); // Simple cases first.
     }
-    open.add(index, pair);
+    undecidedPairs.add(index, pair);
     return cycles;
   }
 
   /** Returns the open pair with the most orders that close a cycle, preferring short cycles. */
   private Order mostConstrained() {
-    Order best = open.getFirst();
+    Order best = undecidedPairs.getFirst();
     long bestCost = Long.MAX_VALUE;
-    for (int i = 0; i < open.size() && steps < MAX_STEPS; i++) {
+    for (int i = 0; i < undecidedPairs.size() && steps < MAX_STEPS; i++) {
       long cost = 0;
-      for (Order order : List.of(open.get(i), open.get(i).opposite())) {
+      for (Order order : List.of(undecidedPairs.get(i), undecidedPairs.get(i).opposite())) {
         List<Edge> cycle = assume(order);
         cost += cycle == null ? Integer.MAX_VALUE : cycle.size();
         retract(order);
       }
       if (cost < bestCost) {
-        best = open.get(i);
+        best = undecidedPairs.get(i);
         bestCost = cost;
       }
     }
@@ -253,34 +257,37 @@ final class CaseAnalysis {
    */
   private @Nullable List<Edge> cycleThrough(int t) {
     Predicate<Edge> any = edge -> true;
-    Predicate<Edge> missed = edge -> edge.kind == RW;
+    Predicate<Edge> antiDependency = edge -> edge.kind == RW;
     if (level.reads() == Reads.SERIAL) {
-      return search(t, any, any, /* closesWithMiss= */ false);
+      return search(t, any, any, /* closesWithAntiDependency= */ false);
     }
-    List<Edge> circular = search(t, missed.negate(), missed.negate(), false);
+    List<Edge> circular = search(t, antiDependency.negate(), antiDependency.negate(), false);
     return shorter(
         circular,
         switch (level.reads()) {
           case COMMITTED, SERIAL -> null;
           case MONOTONIC, ATOMIC -> directlyVisibleButMissed(t);
-          case CAUSAL -> search(t, edge -> edge.kind == WR || edge.kind == PROCESS, missed, true);
+          case CAUSAL ->
+              search(t, edge -> edge.kind == WR || edge.kind == PROCESS, antiDependency, true);
           case SNAPSHOT ->
-              shorter(search(t, any, missed, true), search(t, any, missed.negate(), false));
+              shorter(
+                  search(t, any, antiDependency, true),
+                  search(t, any, antiDependency.negate(), false));
         });
   }
 
   private @Nullable List<Edge> directlyVisibleButMissed(int t) {
     for (Edge seen : edges.get(t)) {
-      for (Edge missed : edges.get(seen.to)) {
+      for (Edge antiDependency : edges.get(seen.to)) {
         step();
         boolean isVisible =
             level.reads() == Reads.MONOTONIC
                 ? seen.kind == WR
-                    && missed.kind == RW
-                    && seen.toOperation < history.scans.statement(missed.fromOperation)
+                    && antiDependency.kind == RW
+                    && seen.toOperation < history.scans.statement(antiDependency.fromOperation)
                 : seen.kind == WR || seen.kind == PROCESS;
-        if (isVisible && missed.kind == RW && missed.to == t) {
-          return List.of(seen, missed);
+        if (isVisible && antiDependency.kind == RW && antiDependency.to == t) {
+          return List.of(seen, antiDependency);
         }
       }
     }
@@ -292,18 +299,18 @@ final class CaseAnalysis {
    * two adjacent anti-dependencies.
    */
   private @Nullable List<Edge> search(
-      int start, Predicate<Edge> onPath, Predicate<Edge> closes, boolean closesWithMiss) {
+      int start, Predicate<Edge> onPath, Predicate<Edge> closes, boolean closesWithAntiDependency) {
     // State 2t + 1 is transaction t, reached by an anti-dependency.
     @Nullable Edge[] reachedBy = new Edge[2 * history.size];
     int[] parent = new int[reachedBy.length];
-    int first = 2 * start + (closesWithMiss ? 1 : 0);
+    int first = 2 * start + (closesWithAntiDependency ? 1 : 0);
     Deque<Integer> queue = new ArrayDeque<>(List.of(first));
     while (!queue.isEmpty()) {
       int state = queue.remove();
       for (Edge edge : edges.get(state >> 1)) {
         step();
-        int miss = edge.kind == RW && level.reads() != Reads.SERIAL ? 1 : 0;
-        if ((state & miss) == 1) {
+        int antiDependencyBit = edge.kind == RW && level.reads() != Reads.SERIAL ? 1 : 0;
+        if ((state & antiDependencyBit) == 1) {
           continue;
         }
         if (edge.to == start && closes.test(edge)) {
@@ -314,7 +321,7 @@ final class CaseAnalysis {
           Collections.reverse(cycle);
           return cycle;
         }
-        int target = 2 * edge.to + miss;
+        int target = 2 * edge.to + antiDependencyBit;
         if (edge.to != start && onPath.test(edge) && reachedBy[target] == null) {
           reachedBy[target] = edge;
           parent[target] = state;
@@ -345,7 +352,7 @@ final class CaseAnalysis {
         List.of(),
         assumptions,
         Cycle.classified(
-            cycle.stream().mapToInt(edge -> history.origin[edge.from]).toArray(),
+            cycle.stream().mapToInt(edge -> history.originalId[edge.from]).toArray(),
             cycle.stream().mapToInt(Edge::kind).toArray()),
         cycle.stream()
             .map(edge -> new Step(edge.fromOperation, edge.toOperation, edge.assumed != null))

@@ -28,9 +28,9 @@ public final class CommittedHistory {
   /** Collects a history: first the transactions with their writes, then the rest. */
   public static final class Builder {
 
-    private final boolean lists;
+    private final boolean isListWorkload;
     private final int keys;
-    private final IntList origins = new IntList();
+    private final IntList originalIds = new IntList();
     private final IntList processes = new IntList();
     private final IntList invocations = new IntList();
     private final IntList completions = new IntList();
@@ -43,16 +43,17 @@ public final class CommittedHistory {
     private final IntList readOperations = new IntList();
     private final IntList earlierWrites = new IntList();
     private final IntList laterWrites = new IntList();
-    private final List<OpenRead> openReads = new ArrayList<>();
+    private final List<AmbiguousRead> ambiguousReads = new ArrayList<>();
     private Scans scans = Scans.none();
 
     /**
      * Creates a builder for a history of {@code keys} keys.
      *
-     * @param lists whether the keys are lists, so that a read also observes all earlier writes
+     * @param isListWorkload whether the keys are lists, so that a read also observes all earlier
+     *     writes
      */
-    public Builder(boolean lists, int keys) {
-      this.lists = lists;
+    public Builder(boolean isListWorkload, int keys) {
+      this.isListWorkload = isListWorkload;
       this.keys = keys;
       for (int key = 0; key < keys; key++) {
         int unused = addWrite(key, NONE);
@@ -63,17 +64,17 @@ public final class CommittedHistory {
      * Adds a transaction and returns its number. Transactions that have a completion must be added
      * in the order of their completions.
      *
-     * @param origin the number by which results refer to the transaction
+     * @param originalId the number by which results refer to the transaction
      * @param invocation the index of its invocation event
      * @param completion the index of its completion event, or {@link #NEVER}
      */
-    public int addTransaction(int origin, int process, int invocation, int completion) {
-      origins.add(origin);
+    public int addTransaction(int originalId, int process, int invocation, int completion) {
+      originalIds.add(originalId);
       processes.add(process);
       invocations.add(invocation);
       completions.add(completion);
       firstWrites.add(writers.size());
-      return origins.size() - 1;
+      return originalIds.size() - 1;
     }
 
     /**
@@ -81,7 +82,7 @@ public final class CommittedHistory {
      * writes must ascend.
      */
     public int addWrite(int key, int operation) {
-      writers.add(origins.size() - 1);
+      writers.add(originalIds.size() - 1);
       writeKeys.add(key);
       writeOperations.add(operation);
       return writers.size() - 1;
@@ -110,8 +111,8 @@ public final class CommittedHistory {
      * Adds a read of a register that has at least one possible source in another transaction or the
      * initial state.
      */
-    public void addOpenRead(OpenRead read) {
-      openReads.add(read);
+    public void addAmbiguousRead(AmbiguousRead read) {
+      ambiguousReads.add(read);
     }
 
     public void setScans(Scans scans) {
@@ -123,12 +124,12 @@ public final class CommittedHistory {
     }
   }
 
-  final boolean lists;
+  final boolean isListWorkload;
   final int keys;
   final int size;
 
   // By transaction. The writes of t are firstWrite[t] up to firstWrite[t + 1], and likewise reads.
-  final int[] origin;
+  final int[] originalId;
   final int[] process;
   final int[] invocation;
   final int[] completion;
@@ -151,17 +152,17 @@ public final class CommittedHistory {
   final int[] readOperation;
 
   /** The reads that are not in {@link #source}, because the search must choose their sources. */
-  final List<OpenRead> openReads;
+  final List<AmbiguousRead> ambiguousReads;
 
   final Scans scans;
 
   private CommittedHistory(Builder builder) {
-    openReads = List.copyOf(builder.openReads);
+    ambiguousReads = List.copyOf(builder.ambiguousReads);
     scans = builder.scans;
-    lists = builder.lists;
+    isListWorkload = builder.isListWorkload;
     keys = builder.keys;
-    size = builder.origins.size();
-    origin = builder.origins.toArray();
+    size = builder.originalIds.size();
+    originalId = builder.originalIds.toArray();
     process = builder.processes.toArray();
     invocation = builder.invocations.toArray();
     completion = builder.completions.toArray();
@@ -182,17 +183,17 @@ public final class CommittedHistory {
     later = new Adjacency(writer.length, builder.earlierWrites, builder.laterWrites);
     previous = new int[writer.length];
     Arrays.fill(previous, NONE);
-    for (int i = 0; lists && i < builder.laterWrites.size(); i++) {
+    for (int i = 0; isListWorkload && i < builder.laterWrites.size(); i++) {
       previous[builder.laterWrites.get(i)] = builder.earlierWrites.get(i);
     }
   }
 
   /** Returns a builder with the transactions and writes of this history, but no reads. */
   private Builder withoutReads() {
-    Builder copy = new Builder(lists, keys);
+    Builder copy = new Builder(isListWorkload, keys);
     copy.setScans(scans);
     for (int t = 0; t < size; t++) {
-      int unused = copy.addTransaction(origin[t], process[t], invocation[t], completion[t]);
+      int unused = copy.addTransaction(originalId[t], process[t], invocation[t], completion[t]);
       for (int write = firstWrite[t]; write < firstWrite[t + 1]; write++) {
         unused = copy.addWrite(key[write], writeOperation[write]);
       }
@@ -206,12 +207,12 @@ public final class CommittedHistory {
   }
 
   /**
-   * Returns a copy with the reads {@code open}, in which those of {@code resolved} are ordinary
-   * reads.
+   * Returns a copy with the reads {@code ambiguous}, in which those of {@code resolved} are
+   * ordinary reads.
    */
-  private Builder copy(List<OpenRead> open, List<OpenRead> resolved) {
+  private Builder copy(List<AmbiguousRead> ambiguous, List<AmbiguousRead> resolved) {
     Builder copy = withoutReads();
-    open.forEach(copy::addOpenRead);
+    ambiguous.forEach(copy::addAmbiguousRead);
     int next = 0;
     for (int t = 0; t < size; t++) {
       for (int read = firstRead[t]; read <= firstRead[t + 1]; read++) {
@@ -219,7 +220,7 @@ public final class CommittedHistory {
         while (next < resolved.size()
             && resolved.get(next).reader() == t
             && (isEnd || resolved.get(next).operation() < readOperation[read])) {
-          OpenRead each = resolved.get(next++);
+          AmbiguousRead each = resolved.get(next++);
           copy.addRead(t, sourcesOf(each)[0], each.operation());
         }
         if (!isEnd) {
@@ -230,28 +231,28 @@ public final class CommittedHistory {
     return copy;
   }
 
-  CommittedHistory withOpenReads(List<OpenRead> reads) {
+  CommittedHistory withAmbiguousReads(List<AmbiguousRead> reads) {
     return copy(reads, List.of()).build();
   }
 
   /**
    * Returns this history without open reads, but with those of {@code reads} that have one source.
    */
-  CommittedHistory resolving(List<OpenRead> reads) {
+  CommittedHistory withResolvedReads(List<AmbiguousRead> reads) {
     return copy(List.of(), reads.stream().filter(read -> sourcesOf(read).length == 1).toList())
         .build();
   }
 
   /** Returns this history without the anti-dependencies of the keys that scans omitted. */
   public CommittedHistory allowingPhantoms() {
-    Builder copy = copy(openReads, List.of());
+    Builder copy = copy(ambiguousReads, List.of());
     copy.setScans(new Scans(scans.reads(), scans.omitted(), true));
     return copy.build();
   }
 
   /** Returns this history with its read-only transactions concurrent to all others. */
   CommittedHistory withUntimedReaders() {
-    Builder copy = copy(openReads, List.of());
+    Builder copy = copy(ambiguousReads, List.of());
     for (int t = 0; t < size; t++) {
       if (firstWrite[t] == firstWrite[t + 1]) {
         copy.invocations.set(t, NONE);
@@ -268,11 +269,11 @@ public final class CommittedHistory {
   /** Returns whether a key that a scan omitted can cause an anti-dependency. */
   boolean mayHavePhantoms() {
     return !scans.allowsPhantoms()
-        && openReads.stream().anyMatch(read -> scans.omitted().get(read.operation()));
+        && ambiguousReads.stream().anyMatch(read -> scans.omitted().get(read.operation()));
   }
 
   /** Returns the writes that {@code read} may have observed. */
-  int[] sourcesOf(OpenRead read) {
+  int[] sourcesOf(AmbiguousRead read) {
     IntList sources = new IntList();
     for (int write : read.sources()) {
       if (writer[write] != read.reader()) {
@@ -292,17 +293,17 @@ public final class CommittedHistory {
         chain[each]++;
       }
     }
-    return openReads.isEmpty() && IntStream.of(chain).sum() == writer.length - keys;
+    return ambiguousReads.isEmpty() && IntStream.of(chain).sum() == writer.length - keys;
   }
 
   boolean isInitial(int write) {
     return write < keys;
   }
 
-  /** Returns the write of {@code transaction} to {@code wanted}, or {@link #NONE}. */
-  int writeOf(int transaction, int wanted) {
+  /** Returns the write of {@code transaction} to {@code targetKey}, or {@link #NONE}. */
+  int writeOf(int transaction, int targetKey) {
     int write =
-        Arrays.binarySearch(key, firstWrite[transaction], firstWrite[transaction + 1], wanted);
+        Arrays.binarySearch(key, firstWrite[transaction], firstWrite[transaction + 1], targetKey);
     return write < 0 ? NONE : write;
   }
 
@@ -332,7 +333,7 @@ public final class CommittedHistory {
   /** Adds the transactions whose writes may have been read by those in {@code members}. */
   void addSources(BitSet members) {
     int[] readers = members.stream().toArray();
-    for (OpenRead read : openReads) {
+    for (AmbiguousRead read : ambiguousReads) {
       if (Arrays.binarySearch(readers, read.reader()) >= 0) {
         read.sources().stream()
             .filter(write -> !isInitial(write))
@@ -354,48 +355,48 @@ public final class CommittedHistory {
    * constraint of the result also holds here, so if the result has no order, neither has this.
    */
   CommittedHistory restrictTo(BitSet members) {
-    int[] kept = members.stream().toArray();
-    int[] keptKeys =
-        IntStream.of(kept)
+    int[] retained = members.stream().toArray();
+    int[] retainedKeys =
+        IntStream.of(retained)
             .flatMap(t -> IntStream.range(firstWrite[t], firstWrite[t + 1]))
             .map(write -> key[write])
             .sorted()
             .distinct()
             .toArray();
-    Builder part = new Builder(lists, keptKeys.length);
+    Builder part = new Builder(isListWorkload, retainedKeys.length);
     int[] renamed = new int[writer.length];
     Arrays.fill(renamed, NONE);
-    for (int i = 0; i < keptKeys.length; i++) {
-      renamed[keptKeys[i]] = i;
+    for (int i = 0; i < retainedKeys.length; i++) {
+      renamed[retainedKeys[i]] = i;
     }
-    for (int t : kept) {
-      int unused = part.addTransaction(origin[t], process[t], invocation[t], completion[t]);
+    for (int t : retained) {
+      int unused = part.addTransaction(originalId[t], process[t], invocation[t], completion[t]);
       for (int write = firstWrite[t]; write < firstWrite[t + 1]; write++) {
         renamed[write] = part.addWrite(renamed[key[write]], writeOperation[write]);
       }
     }
-    for (int i = 0; i < kept.length; i++) {
-      for (int read = firstRead[kept[i]]; read < firstRead[kept[i] + 1]; read++) {
-        int write = latestKept(source[read], renamed);
+    for (int i = 0; i < retained.length; i++) {
+      for (int read = firstRead[retained[i]]; read < firstRead[retained[i] + 1]; read++) {
+        int write = latestRetained(source[read], renamed);
         if (write != NONE) {
           part.addRead(i, write, readOperation[read]);
         }
       }
-      for (int write = firstWrite[kept[i]]; write < firstWrite[kept[i] + 1]; write++) {
-        if (lists) {
-          part.addOrder(latestKept(previous[write], renamed), renamed[write]);
+      for (int write = firstWrite[retained[i]]; write < firstWrite[retained[i] + 1]; write++) {
+        if (isListWorkload) {
+          part.addOrder(latestRetained(previous[write], renamed), renamed[write]);
         } else {
-          addKeptSuccessors(write, renamed, part);
+          addRetainedSuccessors(write, renamed, part);
         }
       }
     }
     part.setScans(scans);
-    for (OpenRead read : openReads) {
+    for (AmbiguousRead read : ambiguousReads) {
       if (members.get(read.reader())
           && read.sources().stream().allMatch(write -> renamed[write] != NONE)) {
-        part.addOpenRead(
-            new OpenRead(
-                Arrays.binarySearch(kept, read.reader()),
+        part.addAmbiguousRead(
+            new AmbiguousRead(
+                Arrays.binarySearch(retained, read.reader()),
                 renamed[read.key()],
                 read.operation(),
                 read.sources().stream().map(write -> renamed[write]).toList()));
@@ -405,7 +406,7 @@ public final class CommittedHistory {
   }
 
   /** Returns the new number of {@code write} or, in a list, of its nearest kept predecessor. */
-  private int latestKept(int write, int[] renamed) {
+  private int latestRetained(int write, int[] renamed) {
     int at = write;
     while (at != NONE && renamed[at] == NONE) {
       at = previous[at];
@@ -414,18 +415,18 @@ public final class CommittedHistory {
   }
 
   /** Carries the known order from {@code write} across the dropped writes. */
-  private void addKeptSuccessors(int write, int[] renamed, Builder part) {
+  private void addRetainedSuccessors(int write, int[] renamed, Builder part) {
     BitSet visited = new BitSet();
-    IntList open = new IntList();
-    open.add(write);
-    while (!open.isEmpty()) {
-      int at = open.removeLast();
+    IntList stack = new IntList();
+    stack.add(write);
+    while (!stack.isEmpty()) {
+      int at = stack.removeLast();
       for (int i = later.start(at); i < later.end(at); i++) {
         int next = later.get(i);
         if (!visited.get(next)) {
           visited.set(next);
           if (renamed[next] == NONE) {
-            open.add(next);
+            stack.add(next);
           } else {
             part.addOrder(renamed[write], renamed[next]);
           }

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 public final class OrderSearch {
 
   /** The largest set for which cases are listed. Their graph has quadratically many edges. */
-  private static final int MAX_EXPLAINED = 500;
+  private static final int MAX_EXPLAINED_SIZE = 500;
 
   /** The most combinations of sources of open reads for which cases are listed. */
   private static final int MAX_COMBINATIONS = 64;
 
   /** The size above which a short proof matters more than finding the weakest violated level. */
-  private static final int MAX_READABLE = 32;
+  private static final int MAX_READABLE_SIZE = 32;
 
   private static final String REPORT_BUG = "; this is a bug in Faultline, please report it";
 
@@ -69,26 +69,26 @@ public final class OrderSearch {
       Schedule schedule = solver.solve();
       return schedule != null ? schedule : explain(solver.core());
     } catch (OutOfTimeException unused) {
-      return stopped("timed out", solver, "more time");
+      return undecided("timed out", solver, "more time");
     } catch (OutOfMemoryBudgetException unused) {
-      return stopped("reached the memory limit", solver, "more memory");
+      return undecided("reached the memory limit", solver, "more memory");
     }
   }
 
-  private Outcome stopped(String why, @Nullable Solver solver, String remedy) {
+  private Outcome undecided(String reason, @Nullable Solver solver, String remedy) {
     return new Outcome.Undecided(
         "no anomaly was found, but the search for a %s order %s: %s; give the check %s"
             .formatted(
                 level.model().word(),
-                why,
+                reason,
                 solver == null ? "it had not yet sorted the transactions" : solver.progress(),
                 remedy));
   }
 
-  private Solver solver(CommittedHistory part, Level wanted) {
-    return wanted.isWeak() && part.openReads.isEmpty()
-        ? new VisibilitySaturation(part, wanted, deadline)
-        : new Portfolio(part, wanted, deadline, memoryBytes);
+  private Solver solver(CommittedHistory part, Level targetLevel) {
+    return targetLevel.isWeak() && part.ambiguousReads.isEmpty()
+        ? new VisibilitySaturation(part, targetLevel, deadline)
+        : new Portfolio(part, targetLevel, deadline, memoryBytes);
   }
 
   private Outcome explain(BitSet core) {
@@ -99,7 +99,7 @@ public final class OrderSearch {
       if (!shrinkIfRefuted(history, level)) {
         return contradiction();
       }
-      if (history.size > MAX_READABLE) {
+      if (history.size > MAX_READABLE_SIZE) {
         omitDistantSources();
       }
       do {
@@ -108,11 +108,11 @@ public final class OrderSearch {
           || (!omitsSources
               && history.mayHavePhantoms()
               && shrinkIfRefuted(history.allowingPhantoms(), level)));
-      dropNeedlessOpenReads();
+      dropRedundantAmbiguousReads();
       omitDistantSources();
       isMinimal = true;
-      if (history.size <= MAX_EXPLAINED) {
-        cases = cases(history.openReads, List.of());
+      if (history.size <= MAX_EXPLAINED_SIZE) {
+        cases = cases(history.ambiguousReads, List.of());
       }
       if (isContradicted) {
         return contradiction();
@@ -122,7 +122,7 @@ public final class OrderSearch {
     }
     return new Refutation(
         history.mayHavePhantoms() ? anomaly(cases).overPredicates() : anomaly(cases),
-        IntStream.of(history.origin).sorted().boxed().toList(),
+        IntStream.of(history.originalId).sorted().boxed().toList(),
         isMinimal,
         omitsSources,
         cases);
@@ -136,16 +136,16 @@ public final class OrderSearch {
     if (!readsLatestInRealTime(level)) {
       return;
     }
-    List<OpenRead> nearby =
-        history.openReads.stream()
+    List<AmbiguousRead> nearby =
+        history.ambiguousReads.stream()
             .map(
                 read -> history.scans.mayBeStale(read.operation()) ? read : withNearbySources(read))
             .toList();
-    if (!nearby.equals(history.openReads)) {
+    if (!nearby.equals(history.ambiguousReads)) {
       omitsSources = true;
-      history = history.withOpenReads(nearby);
+      history = history.withAmbiguousReads(nearby);
       minimize();
-      dropNeedlessOpenReads();
+      dropRedundantAmbiguousReads();
     }
   }
 
@@ -153,7 +153,7 @@ public final class OrderSearch {
    * Removes the sources that began after the reader completed, and those that were overwritten
    * before it began. The last of the latter remains if no other does.
    */
-  private OpenRead withNearbySources(OpenRead read) {
+  private AmbiguousRead withNearbySources(AmbiguousRead read) {
     int overwrittenAt = Integer.MIN_VALUE;
     for (int t = 0; t < history.size; t++) {
       if (history.completion[t] < history.invocation[read.reader()]
@@ -177,19 +177,19 @@ public final class OrderSearch {
       return read;
     }
     return nearby.isEmpty()
-        ? read.from(fallback)
-        : new OpenRead(read.reader(), read.key(), read.operation(), nearby);
+        ? read.withSource(fallback)
+        : new AmbiguousRead(read.reader(), read.key(), read.operation(), nearby);
   }
 
   private static boolean readsLatestInRealTime(Level level) {
     return !level.isWeak() && level.hasRealTimeOrder();
   }
 
-  private void dropNeedlessOpenReads() {
-    for (int i = history.openReads.size() - 1; i >= 0; i--) {
-      List<OpenRead> rest = new ArrayList<>(history.openReads);
+  private void dropRedundantAmbiguousReads() {
+    for (int i = history.ambiguousReads.size() - 1; i >= 0; i--) {
+      List<AmbiguousRead> rest = new ArrayList<>(history.ambiguousReads);
       rest.remove(i);
-      CommittedHistory part = history.withOpenReads(rest);
+      CommittedHistory part = history.withAmbiguousReads(rest);
       history = solver(part, level).solve() == null ? part : history;
     }
   }
@@ -198,23 +198,25 @@ public final class OrderSearch {
    * Splits on the sources of {@code reads} until {@link CaseAnalysis} can refute the history.
    * Returns an empty list if the cases are too many.
    */
-  private List<Case> cases(List<OpenRead> reads, List<Refutation.Source> assumed) {
-    CommittedHistory resolved = history.resolving(reads);
-    OpenRead open =
+  private List<Case> cases(List<AmbiguousRead> reads, List<Refutation.Source> assumed) {
+    CommittedHistory resolved = history.withResolvedReads(reads);
+    AmbiguousRead ambiguous =
         reads.stream().filter(read -> history.sourcesOf(read).length > 1).findFirst().orElse(null);
-    if (open == null || solver(resolved, level).solve() == null) {
+    if (ambiguous == null || solver(resolved, level).solve() == null) {
       CaseAnalysis analysis = new CaseAnalysis(resolved, level, deadline);
       List<Case> cases = ++combinations > MAX_COMBINATIONS ? List.of() : analysis.cases();
       isContradicted |= analysis.foundOrder();
       return cases.stream().map(each -> withSources(each, assumed)).toList();
     }
     Map<List<?>, Case> distinct = new LinkedHashMap<>();
-    for (int write : history.sourcesOf(open)) {
+    for (int write : history.sourcesOf(ambiguous)) {
       List<Refutation.Source> more = new ArrayList<>(assumed);
-      more.add(new Refutation.Source(open.operation(), history.writeOperation[write]));
+      more.add(new Refutation.Source(ambiguous.operation(), history.writeOperation[write]));
       List<Case> cases =
           cases(
-              reads.stream().map(read -> read.equals(open) ? open.from(write) : read).toList(),
+              reads.stream()
+                  .map(read -> read.equals(ambiguous) ? ambiguous.withSource(write) : read)
+                  .toList(),
               more);
       if (cases.isEmpty()) {
         return cases;
@@ -246,14 +248,14 @@ public final class OrderSearch {
             + REPORT_BUG);
   }
 
-  /** If {@code part} has no order that satisfies {@code wanted}, continues with its core. */
-  private boolean shrinkIfRefuted(CommittedHistory part, Level wanted) {
-    Solver solver = solver(part, wanted);
+  /** If {@code part} has no order that satisfies {@code targetLevel}, continues with its core. */
+  private boolean shrinkIfRefuted(CommittedHistory part, Level targetLevel) {
+    Solver solver = solver(part, targetLevel);
     if (solver.solve() != null) {
       return false;
     }
     history = part.restrictTo(solver.core());
-    level = wanted;
+    level = targetLevel;
     return true;
   }
 

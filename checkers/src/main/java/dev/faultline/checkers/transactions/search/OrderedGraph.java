@@ -60,7 +60,7 @@ final class OrderedGraph {
     void expand(Direction other, IntPredicate usable) {
       deadline.check();
       int node = queue.get(head++);
-      for (int i = fixed.start(node); i < fixed.end(node) && meeting == NONE; i++) {
+      for (int i = fixed.start(node); i < fixed.end(node) && meetingNode == NONE; i++) {
         visit(fixed.get(i), node, NONE, other);
       }
       IntList edges = added[node];
@@ -68,7 +68,7 @@ final class OrderedGraph {
           1
               + (fixed.end(node) - fixed.start(node) + (edges == null ? 0 : edges.size()))
                   / SCANNED_PER_STEP;
-      for (int i = 0; edges != null && i < edges.size() && meeting == NONE; i += 2) {
+      for (int i = 0; edges != null && i < edges.size() && meetingNode == NONE; i += 2) {
         if (usable.test(edges.get(i + 1))) {
           visit(edges.get(i), node, edges.get(i + 1), other);
         }
@@ -76,13 +76,13 @@ final class OrderedGraph {
     }
 
     void visit(int node, int from, int label, Direction other) {
-      if (reached[node] != searches && position[node] >= lower && position[node] <= upper) {
-        reached[node] = searches;
+      if (reached[node] != searchId && position[node] >= lower && position[node] <= upper) {
+        reached[node] = searchId;
         parent[node] = from;
         parentLabel[node] = label;
         queue.add(node);
-        if (other.reached[node] == searches) {
-          meeting = node;
+        if (other.reached[node] == searchId) {
+          meetingNode = node;
         }
       }
     }
@@ -111,7 +111,7 @@ final class OrderedGraph {
     }
 
     void trace(IntList nodes, IntList labels) {
-      for (int node = meeting; node != NONE; node = parent[node]) {
+      for (int node = meetingNode; node != NONE; node = parent[node]) {
         nodes.add(node);
         if (parentLabel[node] != NONE) {
           labels.add(parentLabel[node]);
@@ -133,10 +133,10 @@ final class OrderedGraph {
   private long steps;
 
   // The last search: its number, the stretch of the order, and where its two sides met.
-  private int searches;
+  private int searchId;
   private int lower;
   private int upper;
-  private int meeting;
+  private int meetingNode;
 
   /**
    * Creates a graph with the edges of {@code fixed}, of which {@code order} is a topological order.
@@ -146,8 +146,8 @@ final class OrderedGraph {
     this.listener = listener;
     this.order = order;
     position = new int[order.length];
-    for (int place = 0; place < order.length; place++) {
-      position[order[place]] = place;
+    for (int index = 0; index < order.length; index++) {
+      position[order[index]] = index;
     }
     forward = new Direction(fixed.successors(), order.length);
     backward = new Direction(fixed.predecessors(), order.length);
@@ -171,8 +171,8 @@ final class OrderedGraph {
    * the added edges whose labels are {@code usable}.
    */
   boolean closesCycle(IntList sources, int target, IntPredicate usable) {
-    searches++;
-    meeting = NONE;
+    searchId++;
+    meetingNode = NONE;
     lower = position[target];
     upper = lower;
     for (int i = 0; i < sources.size(); i++) {
@@ -184,14 +184,14 @@ final class OrderedGraph {
     for (int i = 0; i < sources.size(); i++) {
       backward.visit(sources.get(i), NONE, NONE, forward);
     }
-    while (meeting == NONE && !forward.isExhausted() && !backward.isExhausted()) {
+    while (meetingNode == NONE && !forward.isExhausted() && !backward.isExhausted()) {
       if (backward.head <= forward.head) {
         backward.expand(forward, usable);
       } else {
         forward.expand(backward, usable);
       }
     }
-    return meeting != NONE;
+    return meetingNode != NONE;
   }
 
   /** Appends the nodes and labels of the cycle that {@link #closesCycle} has just found. */
@@ -234,9 +234,9 @@ final class OrderedGraph {
     boolean later = side == forward;
     int step = later ? 1 : -1;
     int free = later ? lower : upper;
-    for (int place = free; place >= lower && place <= upper; place += step) {
-      if (side.reached[order[place]] != searches) {
-        put(order[place], free);
+    for (int index = free; index >= lower && index <= upper; index += step) {
+      if (side.reached[order[index]] != searchId) {
+        put(order[index], free);
         free += step;
       }
     }
@@ -246,9 +246,9 @@ final class OrderedGraph {
     listener.moved(moved, later);
   }
 
-  private void put(int node, int place) {
-    order[place] = node;
-    position[node] = place;
+  private void put(int node, int index) {
+    order[index] = node;
+    position[node] = index;
   }
 
   int[] order() {

@@ -2,7 +2,7 @@ package dev.faultline.checkers.transactions.search;
 
 import static dev.faultline.checkers.transactions.search.CommittedHistory.NONE;
 
-import dev.faultline.checkers.Counted;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.history.LongTable;
 import dev.faultline.checkers.transactions.graph.Deadline;
 import dev.faultline.checkers.transactions.graph.IntList;
@@ -43,9 +43,9 @@ import org.jspecify.annotations.Nullable;
  *       retract decisions. The order stays as it is, so unrelated repairs need not be repeated.
  * </ol>
  *
- * <p>An {@link OpenRead} is violated if the last write before its snapshot does not explain it. One
- * of its {@linkplain ReadRepair repairs} must then hold. Each is a further variable, which is
- * pruned and decided in the same way, and has edges only if it is true.
+ * <p>An {@link AmbiguousRead} is violated if the last write before its snapshot does not explain
+ * it. One of its {@linkplain ReadRepair repairs} must then hold. Each is a further variable, which
+ * is pruned and decided in the same way, and has edges only if it is true.
  */
 final class PolygraphSolver implements ResumableSolver {
 
@@ -69,13 +69,13 @@ final class PolygraphSolver implements ResumableSolver {
    * Two writes are ordered by two groups of edges: one from the first writer, and this one from its
    * readers.
    */
-  private static final int READERS = 1;
+  private static final int READER_EDGE_GROUP = 1;
 
   private final CommittedHistory history;
   private final Level level;
   private final Deadline deadline;
   private final long memoryBytes;
-  private final Precedence fixed;
+  private final Precedence precedence;
   private final Adjacency readers;
   private final Trail trail = new Trail(this::retract);
   private @Nullable OrderedGraph graph;
@@ -113,7 +113,7 @@ final class PolygraphSolver implements ResumableSolver {
   private final List<int @Nullable []> repairEdges = new ArrayList<>();
 
   private @Nullable Schedule solution;
-  private boolean hasEnded;
+  private boolean isDone;
   private long steps;
   private final IntList sources = new IntList();
   private final BitSet core = new BitSet();
@@ -151,22 +151,22 @@ final class PolygraphSolver implements ResumableSolver {
     this.level = level;
     this.deadline = deadline;
     this.memoryBytes = memoryBytes;
-    fixed = new Precedence(history, level, deadline);
+    precedence = new Precedence(history, level, deadline);
     int writes = history.writer.length;
     IntList read = new IntList();
-    IntList by = new IntList();
+    IntList readerIds = new IntList();
     for (int t = 0; t < history.size; t++) {
       for (int i = history.firstRead[t]; i < history.firstRead[t + 1]; i++) {
         read.add(history.source[i]);
-        by.add(t);
+        readerIds.add(t);
       }
     }
-    readers = new Adjacency(writes, read, by);
+    readers = new Adjacency(writes, read, readerIds);
     next = new int[writes];
     previous = new int[writes];
     unchecked = new WorkList(writes);
     undecided = new WorkList(writes);
-    observed = new int[history.openReads.size()];
+    observed = new int[history.ambiguousReads.size()];
     uncheckedReads = new WorkList(observed.length);
     undecidedReads = new WorkList(observed.length);
   }
@@ -178,12 +178,12 @@ final class PolygraphSolver implements ResumableSolver {
   }
 
   @Override
-  public boolean advance(long slice) {
-    if (graph == null && !hasEnded) {
+  public boolean advance(long maxSteps) {
+    if (graph == null && !isDone) {
       start();
     }
-    long before = hasEnded ? 0 : steps + graph().steps();
-    while (!hasEnded && steps++ + graph().steps() - before < slice) {
+    long before = isDone ? 0 : steps + graph().steps();
+    while (!isDone && steps++ + graph().steps() - before < maxSteps) {
       deadline.check();
       if (trail.sizeBytes() + graph().addedEdges() * EDGE_BYTES > memoryBytes) {
         throw new OutOfMemoryBudgetException();
@@ -200,27 +200,27 @@ final class PolygraphSolver implements ResumableSolver {
       } else if (!undecidedReads.isEmpty()) {
         repairRead(undecidedReads.pop(), /* mayDecide= */ true);
       } else if (!scheduleViolatedReads()) {
-        solution = fixed.schedule(graph().order()).withSources(history, observed);
-        hasEnded = true;
+        solution = precedence.schedule(graph().order()).withSources(history, observed);
+        isDone = true;
       }
     }
-    return hasEnded;
+    return isDone;
   }
 
   private void start() {
     addKnownAntiDependencies();
-    int[] order = fixed.sort();
+    int[] order = precedence.sort();
     if (order == null) {
-      core.or(fixed.transactions(fixed.cycle()));
+      core.or(precedence.transactions(precedence.cycle()));
       history.addSources(core);
-      hasEnded = true;
+      isDone = true;
       return;
     }
-    graph = new OrderedGraph(fixed, order, this::moved, deadline);
+    graph = new OrderedGraph(precedence, order, this::onMoved, deadline);
     link(order);
     int[] latest = IntStream.range(0, history.keys).toArray();
     for (int i = 0; i < observed.length; i++) {
-      int key = history.openReads.get(i).key();
+      int key = history.ambiguousReads.get(i).key();
       observed[i] = latest[key]; // The previous read of the key is usually close by.
       boolean unused = isExplained(i);
       latest[key] = observed[i];
@@ -232,7 +232,7 @@ final class PolygraphSolver implements ResumableSolver {
     conflicts++;
     if (!trail.learn(conflict)) {
       traceCore(conflict);
-      hasEnded = true;
+      isDone = true;
     }
   }
 
@@ -253,8 +253,8 @@ final class PolygraphSolver implements ResumableSolver {
   private boolean isExplained(int index) {
     deadline.check();
     steps++;
-    OpenRead read = history.openReads.get(index);
-    int snapshot = graph().position(fixed.snapshot(read.reader()));
+    AmbiguousRead read = history.ambiguousReads.get(index);
+    int snapshot = graph().position(precedence.snapshot(read.reader()));
     int write = observed[index];
     while (next[write] != NONE && commitPosition(next[write]) < snapshot) {
       write = next[write];
@@ -273,14 +273,14 @@ final class PolygraphSolver implements ResumableSolver {
     if (isExplained(index)) {
       return;
     }
-    OpenRead read = history.openReads.get(index);
-    int wrong = history.writer[observed[index]];
-    List<ReadRepair> repairs = repairs(read, wrong);
-    int wanted = mayDecide || repairs.size() > MAX_REPAIRS_PRUNED ? 1 : 2;
+    AmbiguousRead read = history.ambiguousReads.get(index);
+    int conflictingWriter = history.writer[observed[index]];
+    List<ReadRepair> repairs = repairs(read, conflictingWriter);
+    int maxCandidates = mayDecide || repairs.size() > MAX_REPAIRS_PRUNED ? 1 : 2;
     IntList possible = new IntList();
     IntList negations = new IntList();
     boolean hasPruned = false;
-    for (int i = 0; i < repairs.size() && possible.size() < wanted; i++) {
+    for (int i = 0; i < repairs.size() && possible.size() < maxCandidates; i++) {
       int literal = literal(repairs.get(i));
       negations.add(literal ^ 1);
       if (!trail.holds(literal ^ 1)) {
@@ -295,7 +295,10 @@ final class PolygraphSolver implements ResumableSolver {
     }
     if (negations.size() == repairs.size() && possible.size() <= 1) {
       int[] nodes =
-          IntStream.of(read.reader(), wrong).filter(t -> t != NONE).map(fixed::commit).toArray();
+          IntStream.of(read.reader(), conflictingWriter)
+              .filter(t -> t != NONE)
+              .map(precedence::commit)
+              .toArray();
       Nogood unrepaired = new Nogood(negations.toArray(), nodes, List.of());
       if (possible.isEmpty()) {
         learn(unrepaired);
@@ -313,22 +316,23 @@ final class PolygraphSolver implements ResumableSolver {
   }
 
   /**
-   * Returns all ways to hide the write of {@code wrong} from {@code read}, the smallest move first.
+   * Returns all ways to hide the write of {@code conflictingWriter} from {@code read}, the smallest
+   * move first.
    */
-  private List<ReadRepair> repairs(OpenRead read, int wrong) {
+  private List<ReadRepair> repairs(AmbiguousRead read, int conflictingWriter) {
     List<ReadRepair> repairs = new ArrayList<>();
-    if (wrong != NONE) {
-      repairs.add(new ReadRepair(read.reader(), wrong, NONE));
+    if (conflictingWriter != NONE) {
+      repairs.add(new ReadRepair(read.reader(), conflictingWriter, NONE));
     }
     for (int source : history.sourcesOf(read)) {
       if (!history.isInitial(source)
           && !precedesInTime(read.reader(), history.writer[source])
-          && !precedesInTime(history.writer[source], wrong)) {
-        repairs.add(new ReadRepair(read.reader(), wrong, history.writer[source]));
+          && !precedesInTime(history.writer[source], conflictingWriter)) {
+        repairs.add(new ReadRepair(read.reader(), conflictingWriter, history.writer[source]));
       }
     }
     steps += repairs.size();
-    repairs.sort(Comparator.comparingInt(repair -> repair.displacement(fixed, graph())));
+    repairs.sort(Comparator.comparingInt(repair -> repair.displacement(precedence, graph())));
     return repairs;
   }
 
@@ -358,14 +362,14 @@ final class PolygraphSolver implements ResumableSolver {
         }
       }
       for (int i = readers.start(write); i < readers.end(write) && overwriter != NONE; i++) {
-        fixed.add(fixed.snapshot(readers.get(i)), fixed.commit(overwriter));
+        precedence.add(precedence.snapshot(readers.get(i)), precedence.commit(overwriter));
       }
       if (later.end(write) > later.start(write) + 1 && readers.end(write) > readers.start(write)) {
         // A reader that writes the key comes directly after the write that it read.
         int afterReaders =
-            overwriter == NONE ? junctionAfterReaders(write) : fixed.commit(overwriter);
+            overwriter == NONE ? junctionAfterReaders(write) : precedence.commit(overwriter);
         for (int i = later.start(write); i < later.end(write); i++) {
-          fixed.add(afterReaders, fixed.commit(history.writer[later.get(i)]));
+          precedence.add(afterReaders, precedence.commit(history.writer[later.get(i)]));
         }
       }
     }
@@ -376,9 +380,9 @@ final class PolygraphSolver implements ResumableSolver {
    * and overwriter.
    */
   private int junctionAfterReaders(int write) {
-    int junction = fixed.addJunction();
+    int junction = precedence.addJunction();
     for (int i = readers.start(write); i < readers.end(write); i++) {
-      fixed.add(fixed.snapshot(readers.get(i)), junction);
+      precedence.add(precedence.snapshot(readers.get(i)), junction);
     }
     return junction;
   }
@@ -389,9 +393,9 @@ final class PolygraphSolver implements ResumableSolver {
   private void link(int[] order) {
     int[] first = new int[history.keys];
     Arrays.fill(first, NONE);
-    for (int place = order.length - 1; place >= 0; place--) {
-      int t = fixed.transaction(order[place]);
-      if (t != NONE && order[place] == fixed.commit(t)) {
+    for (int position = order.length - 1; position >= 0; position--) {
+      int t = precedence.transaction(order[position]);
+      if (t != NONE && order[position] == precedence.commit(t)) {
         for (int write = history.firstWrite[t]; write < history.firstWrite[t + 1]; write++) {
           prepend(write, first);
         }
@@ -418,7 +422,9 @@ final class PolygraphSolver implements ResumableSolver {
   }
 
   private int commitPosition(int write) {
-    return history.isInitial(write) ? -1 : graph().position(fixed.commit(history.writer[write]));
+    return history.isInitial(write)
+        ? -1
+        : graph().position(precedence.commit(history.writer[write]));
   }
 
   private boolean isViolated(int write) {
@@ -428,12 +434,12 @@ final class PolygraphSolver implements ResumableSolver {
   /** Returns how far the edges that put {@code first} before {@code second} point backwards. */
   private int displacement(int first, int second) {
     int writer = history.writer[second];
-    int most = commitPosition(first) - graph().position(fixed.snapshot(writer));
+    int max = commitPosition(first) - graph().position(precedence.snapshot(writer));
     int commit = commitPosition(second);
     for (int i = readers.start(first); i < readers.end(first); i++) {
-      most = Math.max(most, graph().position(fixed.snapshot(readers.get(i))) - commit);
+      max = Math.max(max, graph().position(precedence.snapshot(readers.get(i))) - commit);
     }
-    return most;
+    return max;
   }
 
   /** Assigns the order of {@code write} and its successor, if the current order violates it. */
@@ -480,7 +486,7 @@ final class PolygraphSolver implements ResumableSolver {
         unused -> {
           firstWrites.add(NONE);
           firstWrites.add(NONE);
-          repairEdges.add(repair.edges(fixed));
+          repairEdges.add(repair.edges(precedence));
           return 2 * trail.addVariable();
         });
   }
@@ -562,15 +568,15 @@ final class PolygraphSolver implements ResumableSolver {
     int[] edges = repairEdges.get(literal >> 1);
     if (edges != null) {
       sources.add(edges[2 * group]);
-    } else if (group == READERS) {
+    } else if (group == READER_EDGE_GROUP) {
       int overwriter = history.writer[firstWrites.get(literal ^ 1)];
       for (int i = readers.start(first); i < readers.end(first); i++) {
         if (readers.get(i) != overwriter) {
-          sources.add(fixed.snapshot(readers.get(i)));
+          sources.add(precedence.snapshot(readers.get(i)));
         }
       }
     } else if (!history.isInitial(first)) {
-      sources.add(fixed.commit(history.writer[first]));
+      sources.add(precedence.commit(history.writer[first]));
     }
     return sources;
   }
@@ -581,17 +587,19 @@ final class PolygraphSolver implements ResumableSolver {
       return edges[2 * group + 1];
     }
     int overwriter = history.writer[firstWrites.get(literal ^ 1)];
-    return group == READERS ? fixed.commit(overwriter) : fixed.snapshot(overwriter);
+    return group == READER_EDGE_GROUP
+        ? precedence.commit(overwriter)
+        : precedence.snapshot(overwriter);
   }
 
   /**
    * Restores the commit order of the writes after a move, and schedules the pairs that it may have
    * broken. The node that leads the move goes first, so that each write passes only unmoved ones.
    */
-  private void moved(int[] nodes, boolean later) {
+  private void onMoved(int[] nodes, boolean later) {
     for (int i = 0; i < nodes.length; i++) {
       int node = nodes[later ? nodes.length - 1 - i : i];
-      int t = fixed.transaction(node);
+      int t = precedence.transaction(node);
       if (t == NONE) {
         continue;
       }
@@ -600,7 +608,7 @@ final class PolygraphSolver implements ResumableSolver {
       }
       for (int write = history.firstWrite[t]; write < history.firstWrite[t + 1]; write++) {
         unchecked.push(previous[write]);
-        if (node == fixed.commit(t)) {
+        if (node == precedence.commit(t)) {
           relink(write, later);
           unchecked.push(previous[write]);
           unchecked.push(write);
@@ -626,14 +634,14 @@ final class PolygraphSolver implements ResumableSolver {
   /** Collects the transactions of every cycle from which the final {@code conflict} was derived. */
   private void traceCore(Nogood conflict) {
     Set<Nogood> visited = Collections.newSetFromMap(new IdentityHashMap<>());
-    Deque<Nogood> open = new ArrayDeque<>(List.of(conflict));
-    while (!open.isEmpty()) {
-      Nogood nogood = open.pop();
+    Deque<Nogood> stack = new ArrayDeque<>(List.of(conflict));
+    while (!stack.isEmpty()) {
+      Nogood nogood = stack.pop();
       if (!visited.add(nogood)) {
         continue;
       }
-      core.or(fixed.transactions(nogood.cycle));
-      open.addAll(nogood.premises);
+      core.or(precedence.transactions(nogood.cycle));
+      stack.addAll(nogood.premises);
       for (int literal : nogood.literals) {
         for (int write : new int[] {firstWrites.get(literal), firstWrites.get(literal ^ 1)}) {
           if (write != NONE && !history.isInitial(write)) {
@@ -641,7 +649,7 @@ final class PolygraphSolver implements ResumableSolver {
           }
         }
         if (trail.isPermanent(literal)) {
-          open.push(trail.reason(literal));
+          stack.push(trail.reason(literal));
         }
       }
     }
@@ -666,11 +674,11 @@ final class PolygraphSolver implements ResumableSolver {
     return "it had placed %d of %s%s, after %s and %s"
         .formatted(
             writes - violated,
-            Counted.of(writes, "write"),
+            Plurals.of(writes, "write"),
             observed.length == 0
                 ? ""
-                : " and was matching " + Counted.of(observed.length, "read") + " with them",
-            Counted.of(decisions, "decision"),
-            Counted.of(conflicts, "conflict"));
+                : " and was matching " + Plurals.of(observed.length, "read") + " with them",
+            Plurals.of(decisions, "decision"),
+            Plurals.of(conflicts, "conflict"));
   }
 }

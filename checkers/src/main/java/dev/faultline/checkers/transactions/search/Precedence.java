@@ -33,7 +33,7 @@ final class Precedence {
   private int nodes;
 
   /** A cycle that the last sort found, as a node on it. */
-  private int onCycle = NONE;
+  private int nodeOnCycle = NONE;
 
   /** Creates the graph of the read dependencies, the known write order, and the level's order. */
   Precedence(CommittedHistory history, Level level, Deadline deadline) {
@@ -103,25 +103,25 @@ final class Precedence {
     long[] invocations = new long[history.size];
     Arrays.setAll(invocations, t -> (long) history.invocation[t] << Integer.SIZE | t);
     Arrays.sort(invocations);
-    int moment = NONE;
+    int timeJunction = NONE;
     int completed = 0;
     for (long invocation : invocations) {
       int t = (int) invocation;
-      int before = moment;
+      int before = timeJunction;
       for (; completed < history.size; completed++) {
         int completion = history.completion[completed];
         if (completion < history.invocation[t]) {
-          moment = moment == before ? nodes++ : moment;
-          add(commit(completed), moment);
+          timeJunction = timeJunction == before ? nodes++ : timeJunction;
+          add(commit(completed), timeJunction);
         } else if (completion != NEVER) {
           break;
         }
       }
       if (before != NONE) {
-        add(before, moment);
+        add(before, timeJunction);
       }
-      if (moment != NONE) {
-        add(moment, snapshot(t));
+      if (timeJunction != NONE) {
+        add(timeJunction, snapshot(t));
       }
     }
   }
@@ -147,9 +147,9 @@ final class Precedence {
    * moved before it. Returns null if there is a cycle.
    */
   int @Nullable [] sort(int[] preferred) {
-    onCycle = NONE;
+    nodeOnCycle = NONE;
     int[] order = postorder(nodes, predecessors(), preferred);
-    return onCycle == NONE ? order : null;
+    return nodeOnCycle == NONE ? order : null;
   }
 
   private int[] postorder(int count, Adjacency predecessors, int[] preferred) {
@@ -177,8 +177,8 @@ final class Precedence {
         if (next[predecessor] == NONE) {
           next[predecessor] = predecessors.start(predecessor);
           stack.add(predecessor);
-        } else if (!done[predecessor] && onCycle == NONE) {
-          onCycle = predecessor;
+        } else if (!done[predecessor] && nodeOnCycle == NONE) {
+          nodeOnCycle = predecessor;
         }
       }
     }
@@ -207,19 +207,19 @@ final class Precedence {
    * it read.
    */
   private int[] byCompletion() {
-    long[] places = new long[history.size];
+    long[] sortKeys = new long[history.size];
     for (int t = 0; t < history.size; t++) {
-      long place = 2L * t;
+      long position = 2L * t;
       if (history.invocation[t] == NONE) {
-        place = NONE;
+        position = NONE;
         for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
-          place = Math.max(place, 2L * history.writer[history.source[read]] + 1);
+          position = Math.max(position, 2L * history.writer[history.source[read]] + 1);
         }
       }
-      places[t] = place << Integer.SIZE | t;
+      sortKeys[t] = position << Integer.SIZE | t;
     }
-    Arrays.sort(places);
-    return Arrays.stream(places).mapToInt(packed -> (int) packed).toArray();
+    Arrays.sort(sortKeys);
+    return Arrays.stream(sortKeys).mapToInt(packed -> (int) packed).toArray();
   }
 
   /**
@@ -249,8 +249,8 @@ final class Precedence {
         depth[t] = Math.max(depth[t], depth[predecessors.get(i)] + 1);
       }
     }
-    for (int place = order.length - 1; place >= 0; place--) {
-      int t = order[place];
+    for (int position = order.length - 1; position >= 0; position--) {
+      int t = order[position];
       for (int i = predecessors.start(t); i < predecessors.end(t); i++) {
         height[predecessors.get(i)] = Math.max(height[predecessors.get(i)], height[t] + 1);
       }
@@ -268,8 +268,8 @@ final class Precedence {
     int[] next = new int[nodes];
     Arrays.fill(next, NONE);
     IntList queue = new IntList();
-    queue.add(onCycle);
-    for (int head = 0; next[onCycle] == NONE; head++) {
+    queue.add(nodeOnCycle);
+    for (int head = 0; next[nodeOnCycle] == NONE; head++) {
       int node = queue.get(head);
       for (int i = predecessors.start(node); i < predecessors.end(node); i++) {
         if (next[predecessors.get(i)] == NONE) {
@@ -279,15 +279,15 @@ final class Precedence {
       }
     }
     return IntStream.concat(
-            IntStream.of(onCycle),
-            IntStream.iterate(next[onCycle], node -> node != onCycle, node -> next[node]))
+            IntStream.of(nodeOnCycle),
+            IntStream.iterate(next[nodeOnCycle], node -> node != nodeOnCycle, node -> next[node]))
         .toArray();
   }
 
-  /** Returns the transactions to which {@code some} nodes belong. */
-  BitSet transactions(int[] some) {
+  /** Returns the transactions to which {@code nodeIds} nodes belong. */
+  BitSet transactions(int[] nodeIds) {
     BitSet transactions = new BitSet();
-    IntStream.of(some).map(this::transaction).filter(t -> t != NONE).forEach(transactions::set);
+    IntStream.of(nodeIds).map(this::transaction).filter(t -> t != NONE).forEach(transactions::set);
     return transactions;
   }
 
@@ -303,7 +303,7 @@ final class Precedence {
         visible[t] = committed;
       }
       if (t != NONE && node == commit(t)) {
-        commits[committed] = history.origin[t];
+        commits[committed] = history.originalId[t];
         snapshots[committed++] = visible[t];
       }
     }

@@ -45,8 +45,8 @@ public final class Schedule implements Outcome {
   }
 
   /**
-   * Returns the write that the {@linkplain OpenRead open read} {@code operation} observes, as a
-   * micro-operation. It is negative for the initial state.
+   * Returns the write that the {@linkplain AmbiguousRead open read} {@code operation} observes, as
+   * a micro-operation. It is negative for the initial state.
    */
   public int source(int operation) {
     return sources.getOrDefault(operation, CommittedHistory.NONE);
@@ -57,7 +57,7 @@ public final class Schedule implements Outcome {
     Map<Integer, Integer> chosen = new HashMap<>();
     for (int i = 0; i < writes.length; i++) {
       if (!history.isInitial(writes[i])) {
-        chosen.put(history.openReads.get(i).operation(), history.writeOperation[writes[i]]);
+        chosen.put(history.ambiguousReads.get(i).operation(), history.writeOperation[writes[i]]);
       }
     }
     return new Schedule(commits, snapshots, chosen);

@@ -29,7 +29,7 @@ final class SourceSearch implements ResumableSolver {
   private final Deadline deadline;
 
   /** The open reads, each with its current source alone. */
-  private final List<OpenRead> chosen = new ArrayList<>();
+  private final List<AmbiguousRead> chosen = new ArrayList<>();
 
   /** The index of each read that has several sources, by micro-operation. */
   private final Map<Integer, Integer> indexes = new HashMap<>();
@@ -37,18 +37,18 @@ final class SourceSearch implements ResumableSolver {
   private final Map<Integer, Excluded> excluded = new HashMap<>();
   private final BitSet core = new BitSet();
   private @Nullable Schedule solution;
-  private boolean hasEnded;
+  private boolean isDone;
   private long attempts;
 
   SourceSearch(CommittedHistory history, Level level, Deadline deadline) {
     this.history = history;
     this.level = level;
     this.deadline = deadline;
-    for (OpenRead read : history.openReads) {
+    for (AmbiguousRead read : history.ambiguousReads) {
       if (history.sourcesOf(read).length > 1) {
         indexes.put(read.operation(), chosen.size());
       }
-      chosen.add(read.from(likeliest(read, Set.of())));
+      chosen.add(read.withSource(likeliestSource(read, Set.of())));
     }
   }
 
@@ -61,33 +61,34 @@ final class SourceSearch implements ResumableSolver {
   @Override
   public boolean advance(long steps) {
     long cost = 4L * (history.writer.length + history.source.length + chosen.size());
-    for (long left = steps; left > 0 && !hasEnded; left -= cost) {
+    for (long remaining = steps; remaining > 0 && !isDone; remaining -= cost) {
       attempts++;
-      Solver solver = new VisibilitySaturation(history.resolving(chosen), level, deadline);
+      Solver solver = new VisibilitySaturation(history.withResolvedReads(chosen), level, deadline);
       Schedule schedule = solver.solve();
       if (schedule != null) {
         solution =
             schedule.withSources(
                 history, chosen.stream().mapToInt(read -> read.sources().getFirst()).toArray());
-        hasEnded = true;
+        isDone = true;
       } else {
         core.or(solver.core());
-        hasEnded = !changeOneOf(causes(solver.core()));
+        isDone = !changeOneOf(causes(solver.core()));
       }
     }
-    return hasEnded;
+    return isDone;
   }
 
   /** Returns a minimal set of the current choices with which {@code members} have no order. */
   private BitSet causes(BitSet members) {
-    CommittedHistory part = history.withOpenReads(chosen).restrictTo(members);
-    List<OpenRead> needed = new ArrayList<>(part.openReads);
+    CommittedHistory part = history.withAmbiguousReads(chosen).restrictTo(members);
+    List<AmbiguousRead> needed = new ArrayList<>(part.ambiguousReads);
     BitSet causes = new BitSet();
     for (int i = needed.size() - 1; i >= 0; i--) {
       Integer index = indexes.get(needed.get(i).operation());
       if (index != null) {
-        OpenRead read = needed.remove(i);
-        if (new VisibilitySaturation(part.resolving(needed), level, deadline).solve() != null) {
+        AmbiguousRead read = needed.remove(i);
+        if (new VisibilitySaturation(part.withResolvedReads(needed), level, deadline).solve()
+            != null) {
           needed.add(i, read);
           causes.set(index);
         }
@@ -106,15 +107,15 @@ final class SourceSearch implements ResumableSolver {
       known.sources.addAll(chosen.get(last).sources());
       known.causes.or(conflict);
       excluded.values().removeIf(other -> other.causes.get(last));
-      OpenRead read = history.openReads.get(last);
-      int source = likeliest(read, known.sources);
+      AmbiguousRead read = history.ambiguousReads.get(last);
+      int source = likeliestSource(read, known.sources);
       if (source != CommittedHistory.NONE) {
-        chosen.set(last, read.from(source));
+        chosen.set(last, read.withSource(source));
         return true;
       }
       conflict.or(known.causes);
       excluded.remove(last);
-      chosen.set(last, read.from(likeliest(read, Set.of())));
+      chosen.set(last, read.withSource(likeliestSource(read, Set.of())));
     }
     return false;
   }
@@ -123,7 +124,7 @@ final class SourceSearch implements ResumableSolver {
    * Returns the best source that is not {@code ruledOut}, if any. That is the last one to complete
    * before the reader, or the oldest if the read may be stale.
    */
-  private int likeliest(OpenRead read, Set<Integer> ruledOut) {
+  private int likeliestSource(AmbiguousRead read, Set<Integer> ruledOut) {
     boolean mayBeStale =
         level.reads() == Level.Reads.COMMITTED || history.scans.mayBeStale(read.operation());
     int best = CommittedHistory.NONE;

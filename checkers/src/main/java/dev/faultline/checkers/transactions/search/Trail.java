@@ -38,7 +38,7 @@ final class Trail {
   /** The approximate size of a nogood without its arrays, and of the state of a variable. */
   private static final int OBJECT_BYTES = 96;
 
-  private final IntConsumer retracted;
+  private final IntConsumer onRetract;
   private final BitSet holds = new BitSet();
   private final IntList levels = new IntList();
   private final List<@Nullable Nogood> reasons = new ArrayList<>();
@@ -57,8 +57,8 @@ final class Trail {
   private long sizeBytes;
 
   /** Creates an empty trail that reports each literal that it retracts. */
-  Trail(IntConsumer retracted) {
-    this.retracted = retracted;
+  Trail(IntConsumer onRetract) {
+    this.onRetract = onRetract;
   }
 
   int addVariable() {
@@ -182,18 +182,18 @@ final class Trail {
    * learned implies a new literal. Returns false if the conflict depends on no decision.
    */
   boolean learn(Nogood conflict) {
-    int top = 0;
+    int conflictLevel = 0;
     for (int literal : conflict.literals) {
-      top = Math.max(top, level(literal));
+      conflictLevel = Math.max(conflictLevel, level(literal));
     }
-    if (top == 0) {
+    if (conflictLevel == 0) {
       return false;
     }
-    backjump(top);
+    backjump(conflictLevel);
     List<Nogood> premises = new ArrayList<>();
     IntList learned = new IntList();
     learned.add(0);
-    int open = 0;
+    int unresolved = 0;
     int index = assigned.size();
     int pivot = -1;
     do {
@@ -203,8 +203,8 @@ final class Trail {
       for (int literal : premise.literals) {
         if (holds(literal) && level(literal) > 0 && !seen.get(literal)) {
           seen.set(literal);
-          if (level(literal) == top) {
-            open++;
+          if (level(literal) == conflictLevel) {
+            unresolved++;
           } else {
             learned.add(literal);
           }
@@ -214,7 +214,7 @@ final class Trail {
         pivot = assigned.get(--index);
       } while (!seen.get(pivot));
       seen.clear(pivot);
-    } while (--open > 0);
+    } while (--unresolved > 0);
     learned.set(0, pivot);
     assertNegation(new Nogood(learned.toArray(), new int[0], premises));
     return true;
@@ -246,7 +246,7 @@ final class Trail {
       while (assigned.size() > decisions.get(level)) {
         int literal = assigned.removeLast();
         holds.clear(literal);
-        retracted.accept(literal);
+        onRetract.accept(literal);
       }
       decisions.truncate(level);
     }

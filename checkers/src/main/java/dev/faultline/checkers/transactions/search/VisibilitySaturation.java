@@ -2,7 +2,7 @@ package dev.faultline.checkers.transactions.search;
 
 import static dev.faultline.checkers.transactions.search.CommittedHistory.NONE;
 
-import dev.faultline.checkers.Counted;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.history.LongTable;
 import dev.faultline.checkers.transactions.graph.Deadline;
 import dev.faultline.checkers.transactions.graph.IntList;
@@ -33,7 +33,7 @@ final class VisibilitySaturation implements Solver {
   private final Precedence graph;
 
   /** The predecessor of each transaction in its session. Empty if sessions imply no visibility. */
-  private final int[] sessions;
+  private final int[] sessionPredecessor;
 
   /** The reader that caused each added edge. */
   private final LongTable causes = new LongTable();
@@ -53,8 +53,8 @@ final class VisibilitySaturation implements Solver {
   private final int[] reached;
 
   private final int[] writeReached;
-  private int searches;
-  private int added;
+  private int searchId;
+  private int addedEdges;
   private int rounds;
   private int examined;
   private final BitSet core = new BitSet();
@@ -65,7 +65,7 @@ final class VisibilitySaturation implements Solver {
     this.deadline = deadline;
     graph = new Precedence(history, level, deadline);
     boolean seesSession = level.hasSessionOrder() && level.reads() != Reads.MONOTONIC;
-    sessions = seesSession ? history.sessionPredecessors() : new int[0];
+    sessionPredecessor = seesSession ? history.sessionPredecessors() : new int[0];
     position = new int[history.size];
     observer = new int[history.size];
     reached = new int[history.size];
@@ -77,15 +77,15 @@ final class VisibilitySaturation implements Solver {
   public @Nullable Schedule solve() {
     int[] order = graph.sort();
     while (order != null && level.reads() != Reads.COMMITTED) {
-      int before = added;
+      int before = addedEdges;
       rounds++;
-      place(order);
+      indexPositions(order);
       for (examined = 0; examined < order.length; examined++) {
         if (!examine(order[examined])) {
           return null;
         }
       }
-      if (added == before) {
+      if (addedEdges == before) {
         break;
       }
       order = graph.sort(order);
@@ -97,15 +97,15 @@ final class VisibilitySaturation implements Solver {
     return graph.schedule(order);
   }
 
-  private void place(int[] order) {
+  private void indexPositions(int[] order) {
     int[] latest = new int[history.keys];
     Arrays.setAll(latest, key -> key);
     Arrays.fill(overwrittenAt, NOT_OVERWRITTEN);
-    for (int place = 0; place < order.length; place++) {
-      int t = order[place];
-      position[t] = place;
+    for (int index = 0; index < order.length; index++) {
+      int t = order[index];
+      position[t] = index;
       for (int write = history.firstWrite[t]; write < history.firstWrite[t + 1]; write++) {
-        overwrittenAt[latest[history.key[write]]] = place;
+        overwrittenAt[latest[history.key[write]]] = index;
         latest[history.key[write]] = write;
       }
     }
@@ -148,17 +148,17 @@ final class VisibilitySaturation implements Solver {
           addPathToCore(other, reader);
           return false;
         }
-        require(other, history.writer[source], reader);
+        requireOrder(other, history.writer[source], reader);
       }
     }
     return true;
   }
 
-  private void require(int earlier, int later, int reader) {
+  private void requireOrder(int earlier, int later, int reader) {
     if (causes.get(edge(earlier, later)) == LongTable.NONE) {
       causes.put(edge(earlier, later), reader);
       graph.add(earlier, later);
-      added++;
+      addedEdges++;
     }
   }
 
@@ -167,7 +167,7 @@ final class VisibilitySaturation implements Solver {
   }
 
   private void startSearch() {
-    searches++;
+    searchId++;
     visible.truncate(0);
   }
 
@@ -178,9 +178,11 @@ final class VisibilitySaturation implements Solver {
       for (int i = 0; i < visible.size(); i++) {
         observeAll(visible.get(i), from);
       }
-    } else if (sessions.length > 0) {
-      for (int t = sessions[reader]; t != NONE && position[t] >= from; t = sessions[t]) {
-        reach(t, reader);
+    } else if (sessionPredecessor.length > 0) {
+      for (int t = sessionPredecessor[reader];
+          t != NONE && position[t] >= from;
+          t = sessionPredecessor[t]) {
+        markVisible(t, reader);
       }
     }
   }
@@ -189,8 +191,10 @@ final class VisibilitySaturation implements Solver {
     for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
       observe(read, t, from);
     }
-    if (sessions.length > 0 && sessions[t] != NONE && position[sessions[t]] >= from) {
-      reach(sessions[t], t);
+    if (sessionPredecessor.length > 0
+        && sessionPredecessor[t] != NONE
+        && position[sessionPredecessor[t]] >= from) {
+      markVisible(sessionPredecessor[t], t);
     }
   }
 
@@ -200,18 +204,18 @@ final class VisibilitySaturation implements Solver {
     while (write != NONE
         && !history.isInitial(write)
         && position[history.writer[write]] >= from
-        && writeReached[write] != searches) {
-      writeReached[write] = searches;
-      reach(history.writer[write], reader);
+        && writeReached[write] != searchId) {
+      writeReached[write] = searchId;
+      markVisible(history.writer[write], reader);
       write = history.previous[write];
     }
   }
 
-  private void reach(int t, int by) {
+  private void markVisible(int t, int observedBy) {
     deadline.check();
-    if (reached[t] != searches) {
-      reached[t] = searches;
-      observer[t] = by;
+    if (reached[t] != searchId) {
+      reached[t] = searchId;
+      observer[t] = observedBy;
       visible.add(t);
     }
   }
@@ -245,6 +249,6 @@ final class VisibilitySaturation implements Solver {
   @Override
   public String progress() {
     return "it had examined %d of %s in pass %d"
-        .formatted(examined, Counted.of(history.size, "transaction"), Math.max(1, rounds));
+        .formatted(examined, Plurals.of(history.size, "transaction"), Math.max(1, rounds));
   }
 }

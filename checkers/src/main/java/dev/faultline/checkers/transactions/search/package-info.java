@@ -27,8 +27,8 @@
  *       order violates it, so the quadratic number of pairs is never built.
  * </ul>
  *
- * <p>Deletes, repeated values and scans add {@code OpenRead}s, which several writes can explain.
- * {@code PolygraphSolver} repairs them along with the writes. For the weak levels, {@code
+ * <p>Deletes, repeated values and scans add {@code AmbiguousRead}s, which several writes can
+ * explain. {@code PolygraphSolver} repairs them along with the writes. For the weak levels, {@code
  * SourceSearch} tries their sources. If a search does not end quickly, {@code Portfolio} also tries
  * stronger levels.
  *

@@ -11,7 +11,7 @@ import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.OneKey;
 import dev.faultline.checkers.linearizability.Vocabulary;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.search.Linearization;
@@ -161,7 +161,7 @@ class ShrinkerTest {
     assertThat(invocations(shrink("queue", script))).hasSize(3);
     Limits limits = new Limits(0, 64 << 20, () -> 0);
     assertThatThrownBy(() -> shrink("queue", script, limits))
-        .isInstanceOf(BudgetSpentException.class);
+        .isInstanceOf(BudgetExceededException.class);
   }
 
   @Test
@@ -210,11 +210,11 @@ class ShrinkerTest {
       List<Operation> operations =
           Vocabulary.of(name).history(model, random, 4 + random.nextInt(12), 5, 0.15, 0.1);
       if (decide(model, operations)
-          instanceof SearchResult.Blocked(int event, long unused, long unused2)) {
+          instanceof SearchResult.NotLinearizable(int event, long unused, long unused2)) {
         Operation blocked = completedBy(event, operations);
         List<Operation> kept = shrink(model, operations, event, Limits.NONE).kept();
         assertThat(kept).contains(blocked);
-        assertThat(decide(model, kept)).isInstanceOf(SearchResult.Blocked.class);
+        assertThat(decide(model, kept)).isInstanceOf(SearchResult.NotLinearizable.class);
         assertNoneCanBeLeftOut(model, operations, kept, blocked);
         most = Math.max(most, kept.size());
       }
@@ -241,7 +241,7 @@ class ShrinkerTest {
     AtomicInteger looks = new AtomicInteger();
     Limits limits = new Limits(end, 64 << 20, looks::getAndIncrement);
     assertThat(decide(OneKey.model(name), shrink(name, script, limits).kept()))
-        .isInstanceOf(SearchResult.Blocked.class);
+        .isInstanceOf(SearchResult.NotLinearizable.class);
     return looks.get() - end;
   }
 
@@ -269,7 +269,9 @@ class ShrinkerTest {
         operations.stream()
             .filter(o -> o.invocation() < blocked.completion())
             .map(o ->
-                kept.contains(o) || o.completion() <= blocked.completion() ? o : o.unanswered())
+                kept.contains(o) || o.completion() <= blocked.completion()
+                    ? o
+                    : o.asIndeterminate())
             .filter(o -> kept.contains(o) || !o.isIndeterminate() || !model.isReadOnly(o.call()))
             .toList();
     Operations asked = Operations.of(model, all);
@@ -277,18 +279,18 @@ class ShrinkerTest {
     BitSet gone = new BitSet();
     IntStream.range(0, all.size()).filter(i -> !kept.contains(all.get(i))).forEach(gone::set);
     Operations window = isBlocked(without(gone, relaxed)) ? relaxed : asked;
-    Removal removal = new Removal(window);
+    RemovalAnalysis removal = new RemovalAnalysis(window);
     for (int i = gone.nextClearBit(0); i < all.size(); i = gone.nextClearBit(i + 1)) {
       BitSet more = (BitSet) gone.clone();
       more.set(i, all.indexOf(blocked) != i);
-      if (removal.restrict(more) && more.cardinality() > gone.cardinality()) {
+      if (removal.restrictToRemovable(more) && more.cardinality() > gone.cardinality()) {
         assertThat(isBlocked(without(more, window))).as("%s of %s", more, kept).isFalse();
       }
     }
   }
 
   private static Operations without(BitSet gone, Operations all) {
-    return all.only(IntStream.range(0, all.size()).filter(i -> !gone.get(i)).toArray());
+    return all.subset(IntStream.range(0, all.size()).filter(i -> !gone.get(i)).toArray());
   }
 
   private static Operations relaxed(Operations operations) {
@@ -303,19 +305,19 @@ class ShrinkerTest {
     List<Operation> operations = OneKey.operations(name, script);
     Model<?> model = OneKey.model(name);
     SearchResult result = Linearization.decide(Operations.of(model, operations), Limits.NONE);
-    int event = ((SearchResult.Blocked) result).blocked();
+    int event = ((SearchResult.NotLinearizable) result).completion();
     return shrink(model, operations, event, limits);
   }
 
   private static Left shrink(Model<?> model, List<Operation> operations, int event, Limits limits) {
-    Shrinker.Shrunk shrunk =
-        Shrinker.shrink(Operations.of(model, operations).within(limits), event);
-    Operations kept = shrunk.kept();
+    Shrinker.Result shrunk =
+        Shrinker.shrink(Operations.of(model, operations).withLimits(limits), event);
+    Operations kept = shrunk.retained();
     List<Operation> left =
         IntStream.range(0, kept.size())
             .mapToObj(i -> {
               Operation whole = invokedAt(kept.invocation(i), operations);
-              return kept.isIndeterminate(i) ? whole.unanswered() : whole;
+              return kept.isIndeterminate(i) ? whole.asIndeterminate() : whole;
             })
             .toList();
     return new Left(left, shrunk.states());
@@ -338,7 +340,7 @@ class ShrinkerTest {
   }
 
   private static boolean isBlocked(Operations operations) {
-    return decide(operations) instanceof SearchResult.Blocked;
+    return decide(operations) instanceof SearchResult.NotLinearizable;
   }
 
   private static List<Integer> invocations(Left shrunk) {

@@ -119,7 +119,7 @@ class UniqueValueExplanationTest {
   }
 
   private List<Operation> refuting(List<Operation> operations, int blocked) {
-    int[] few = Shrinker.onUniqueValue(Operations.of(model, operations), blocked);
+    int[] few = Shrinker.uniqueValueWitness(Operations.of(model, operations), blocked);
     return IntStream.of(few).mapToObj(operations::get).toList();
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.LongHistories;
-import dev.faultline.checkers.linearizability.objects.AppendKv.FoundTexts;
+import dev.faultline.checkers.linearizability.objects.AppendKv.SpecializedModel;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
@@ -37,7 +37,9 @@ class FoundTextsTest {
           .as("seed " + seed)
           .isInstanceOf(SearchResult.Linearizable.class);
       lie(operations);
-      assertThat(decided(operations)).as("seed " + seed).isInstanceOf(SearchResult.Blocked.class);
+      assertThat(decided(operations))
+          .as("seed " + seed)
+          .isInstanceOf(SearchResult.NotLinearizable.class);
     }
   }
 
@@ -54,7 +56,7 @@ class FoundTextsTest {
 
   @Test
   void textsThatNoGetFoundAreOneState() {
-    FoundTexts texts = new FoundTexts(model, List.of(got("ab"), got("abc"), got("b")));
+    SpecializedModel texts = new SpecializedModel(model, List.of(got("ab"), got("abc"), got("b")));
     String a = after(texts, "a");
     assertThat(after(texts, "ac")).isEqualTo(after(texts, "c")).isNotEqualTo(a);
     assertThat(texts.step(a, appended("b"))).isEqualTo(after(texts, "ab"));
@@ -64,7 +66,7 @@ class FoundTextsTest {
 
   @Test
   void aGetFindsWhatIsThere() {
-    FoundTexts texts = new FoundTexts(model, List.of(got(""), got("ab"), got("abc")));
+    SpecializedModel texts = new SpecializedModel(model, List.of(got(""), got("ab"), got("abc")));
     assertThat(texts.step(texts.initial(), got(""))).isEqualTo(texts.initial());
     assertThat(texts.step(texts.initial(), got("ab"))).isNull();
     assertThat(texts.step(after(texts, "ab"), got("ab"))).isEqualTo(after(texts, "ab"));
@@ -76,7 +78,7 @@ class FoundTextsTest {
         .isEqualTo(after(texts, "ab"));
   }
 
-  private static String after(FoundTexts texts, String appended) {
+  private static String after(SpecializedModel texts, String appended) {
     String text = texts.initial();
     for (String letter : appended.chars().mapToObj(Character::toString).toList()) {
       text = Objects.requireNonNull(texts.step(text, appended(letter)));

@@ -38,7 +38,7 @@ class LostTransactionsTest {
       assertThat(decided(honest)).as("seed " + seed).isInstanceOf(SearchResult.Linearizable.class);
       assertThat(decided(withOnePutTooMany(honest)))
           .as("seed " + seed)
-          .isInstanceOf(SearchResult.Blocked.class);
+          .isInstanceOf(SearchResult.NotLinearizable.class);
     }
   }
 
@@ -49,12 +49,12 @@ class LostTransactionsTest {
       Call call = honest.get(i).call();
       EtcdKv.Entry found =
           call.answer() == Call.Answer.OK
-              ? EtcdKv.entry(EtcdKv.answers(call).getFirst().value())
+              ? EtcdKv.entry(EtcdKv.responses(call).getFirst().value())
               : null;
       if (found != null) {
         Json seen = Json.array(found.value(), Json.of(honest.size()), Json.of(found.modRevision()));
-        EtcdKv.Part part = EtcdKv.parts(call).getFirst();
-        Json answer = Json.array(Json.array(Json.of(part.word()), part.key(), seen));
+        EtcdKv.Step part = EtcdKv.parts(call).getFirst();
+        Json answer = Json.array(Json.array(Json.of(part.function()), part.key(), seen));
         Json result = Json.array(EtcdKv.revision(call), answer);
         spoilt.set(
             i,

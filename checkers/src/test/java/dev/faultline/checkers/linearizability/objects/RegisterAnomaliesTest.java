@@ -15,9 +15,9 @@ import dev.faultline.checkers.linearizability.OneKey;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.OperationFormatter;
 import dev.faultline.checkers.linearizability.operations.Violation;
 import dev.faultline.checkers.linearizability.operations.Violation.Explanation;
-import dev.faultline.checkers.linearizability.operations.Wording;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -456,7 +456,7 @@ class RegisterAnomaliesTest {
     }
     Explanation named = find(history.build()).orElseThrow();
     assertThat(named.kind()).isEqualTo(kind);
-    assertThat(named.formerly()).isEqualTo(formerly);
+    assertThat(named.legacyKind()).isEqualTo(formerly);
   }
 
   private Script failed(int process, String f, String value) {
@@ -475,7 +475,9 @@ class RegisterAnomaliesTest {
 
   /** Returns the invocations of the operations that are shown beside those kept. */
   private List<Integer> further() {
-    return named().orElseThrow().further().stream().map(Operation::invocation).toList();
+    return named().orElseThrow().additionalOperations().stream()
+        .map(Operation::invocation)
+        .toList();
   }
 
   /** Keeps all operations invoked before that of process 9 completed. */
@@ -490,10 +492,10 @@ class RegisterAnomaliesTest {
     List<Operation> kept =
         operations.stream()
             .filter(operation -> operation.invocation() < blocked.completion())
-            .map(o -> o.completion() <= blocked.completion() ? o : o.unanswered())
+            .map(o -> o.completion() <= blocked.completion() ? o : o.asIndeterminate())
             .toList();
     List<Operation> all = OneKey.first(model, history).all(Limits.NONE);
-    Wording wording = new Wording(history, model, true);
+    OperationFormatter wording = new OperationFormatter(history, model, true);
     return RegisterAnomalies.find(model, new Violation(kept, blocked, all, wording));
   }
 }

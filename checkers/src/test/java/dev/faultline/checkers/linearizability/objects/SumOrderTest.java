@@ -58,7 +58,7 @@ class SumOrderTest {
     return switch (COUNTER.decide(operations)) {
       case Ordered(var order) -> {
         assertThat(Permutations.anyFits(COUNTER, all)).as(all::toString).isTrue();
-        assertThat(operations.isOrder(order.get(), Limits.NONE)).as(all::toString).isTrue();
+        assertThat(operations.isLinearization(order.get(), Limits.NONE)).as(all::toString).isTrue();
         yield 1;
       }
       case Contradiction unused -> {

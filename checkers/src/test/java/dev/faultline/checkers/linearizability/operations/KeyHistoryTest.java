@@ -11,7 +11,7 @@ import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.linearizability.OneKey;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,15 +50,15 @@ class KeyHistoryTest {
       assertThat(same.computeIfAbsent(call, unused -> expectedCall)).isEqualTo(expectedCall);
       for (int[] pair :
           List.of(
-              new int[] {space.needs(call), expectedSpace.needs(expectedCall)},
-              new int[] {space.refutes(call), expectedSpace.refutes(expectedCall)},
-              new int[] {space.leaves(call), expectedSpace.leaves(expectedCall)})) {
+              new int[] {space.requires(call), expectedSpace.requires(expectedCall)},
+              new int[] {space.excludes(call), expectedSpace.excludes(expectedCall)},
+              new int[] {space.writes(call), expectedSpace.writes(expectedCall)})) {
         assertThat(sameValue.computeIfAbsent(pair[0], unused -> pair[1])).isEqualTo(pair[1]);
       }
     }
     assertThat(same.values()).doesNotHaveDuplicates();
     assertThat(sameValue.values()).doesNotHaveDuplicates();
-    assertThat(space.calls()).isEqualTo(same.size());
+    assertThat(space.callCount()).isEqualTo(same.size());
   }
 
   @Test
@@ -72,14 +72,14 @@ class KeyHistoryTest {
     assertThat(looks).as("in %d operations", invocations.length).hasValue(2);
     assertThatThrownBy(
             () -> new KeyHistory(history, model, invocations).encode(new Limits(0, 0, () -> 0)))
-        .isInstanceOf(BudgetSpentException.class);
+        .isInstanceOf(BudgetExceededException.class);
   }
 
   @Test
   void failedOperationsMustBeCallsOfTheModelToo() {
     History history = new Script().invoke(0, "pop", "null").fail(0, "too-busy").history();
     assertThatThrownBy(() -> new KeyHistory(history, model, new int[] {0}).encode(Limits.NONE))
-        .isInstanceOf(UnsuitableCallException.class)
+        .isInstanceOf(UnsupportedCallException.class)
         .hasMessageContaining("pop");
   }
 
@@ -88,7 +88,7 @@ class KeyHistoryTest {
     Script script = new Script().did(0, "add", "1", "true").invoke(1, "add", "2");
     script.invoke(2, "contains", "1").did(3, "add", "3", "true").ok(1, "true");
     script.ok(2, "true");
-    Operations known = OneKey.encoded("set", script).knownAt(5);
+    Operations known = OneKey.encoded("set", script).prefixUpTo(5);
     ModelSpace<?> space = (ModelSpace<?>) known.space();
     assertThat(IntStream.range(0, known.size()).mapToObj(known::invocation))
         .as("who only asks and has no answer tells nothing")
@@ -115,8 +115,8 @@ class KeyHistoryTest {
       Json value = random.nextInt(10) == 0 ? Json.of("v" + integer) : Json.of(integer);
       int write = space.number(new Call("write", value, Json.NULL, Call.Answer.OK));
       int next = expected.size();
-      assertThat(space.leaves(write)).isEqualTo(expected.computeIfAbsent(value, unused -> next));
-      assertThat(space.states()).isEqualTo(expected.size());
+      assertThat(space.writes(write)).isEqualTo(expected.computeIfAbsent(value, unused -> next));
+      assertThat(space.stateCount()).isEqualTo(expected.size());
     }
   }
 

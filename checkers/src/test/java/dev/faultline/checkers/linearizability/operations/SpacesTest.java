@@ -91,8 +91,8 @@ class SpacesTest {
     for (String call : CALLS) {
       numbers.add(space.number(Told.call(call)));
     }
-    assertThat(space.calls()).isEqualTo(numbers.size()).isEqualTo(CALLS.size());
-    assertThat(space.states()).isEqualTo(5);
+    assertThat(space.callCount()).isEqualTo(numbers.size()).isEqualTo(CALLS.size());
+    assertThat(space.stateCount()).isEqualTo(5);
   }
 
   @Test
@@ -126,8 +126,10 @@ class SpacesTest {
     int anything = space.number(Told.call("read lost"));
     assertThat(List.of(space.isBlind(anything), space.overwrites(anything)))
         .containsExactly(true, false);
-    assertThat(space.needs(cas)).isEqualTo(space.leaves(write)).isEqualTo(space.refutes(refused));
-    assertThat(space.part(write)).isNull();
+    assertThat(space.requires(cas))
+        .isEqualTo(space.writes(write))
+        .isEqualTo(space.excludes(refused));
+    assertThat(space.partition(write)).isNull();
     // Three values and room for 16 calls, at the least.
     assertThat(space.bytes()).isBetween(3 * 80L + 3 * 16 * 4, 10_000L);
   }
@@ -143,7 +145,7 @@ class SpacesTest {
     assertThat(List.of(space.isBlind(add), space.isBlind(told))).containsExactly(true, false);
     assertThat(List.of(space.isReadOnly(add), space.isReadOnly(contains)))
         .containsExactly(false, true);
-    assertThat(space.part(add)).isEqualTo(Json.of(1));
+    assertThat(space.partition(add)).isEqualTo(Json.of(1));
     ModelSpace<?> store = new ModelSpace<>(OneKey.model("append-kv"));
     assertThat(store.overwrites(store.number(Told.call("put \"a\"")))).isTrue();
     assertThat(store.overwrites(store.number(Told.call("append \"a\"")))).isFalse();

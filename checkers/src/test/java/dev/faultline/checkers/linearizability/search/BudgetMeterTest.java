@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class BudgetMeterTest {
   @Test
   void stopsWhenTimeIsUp() {
     BudgetMeter meter = new BudgetMeter(new Limits(System.nanoTime(), 1_000), 0);
-    assertThatThrownBy(meter::tick).isInstanceOf(BudgetSpentException.class);
+    assertThatThrownBy(meter::tick).isInstanceOf(BudgetExceededException.class);
     assertThat(meter.outOfMemory()).isFalse();
   }
 
@@ -34,13 +34,13 @@ class BudgetMeterTest {
   void looksAtTheBudgetEverySixteenConfigurations() {
     AtomicLong bytes = new AtomicLong();
     BudgetMeter meter = new BudgetMeter(new Limits(LATER, 1_000), 0);
-    meter.watch(bytes::get);
+    meter.trackMemory(bytes::get);
     meter.tick();
     bytes.set(10_000);
     for (int i = 0; i < 15; i++) {
       meter.tick();
     }
-    assertThatThrownBy(meter::tick).isInstanceOf(BudgetSpentException.class);
+    assertThatThrownBy(meter::tick).isInstanceOf(BudgetExceededException.class);
     assertThat(meter.outOfMemory()).isTrue();
   }
 
@@ -54,8 +54,8 @@ class BudgetMeterTest {
   void remembersTheMostThatWasTaken() {
     AtomicLong bytes = new AtomicLong(70);
     BudgetMeter meter = new BudgetMeter(new Limits(LATER, 1_000), 100);
-    meter.watch(bytes::get);
-    meter.watch(() -> 5);
+    meter.trackMemory(bytes::get);
+    meter.trackMemory(() -> 5);
     meter.tick();
     bytes.set(10);
     assertThat(meter.peakBytes()).isEqualTo(175);
@@ -65,10 +65,10 @@ class BudgetMeterTest {
 
   private static boolean isWithin(long fixed, long growing) {
     BudgetMeter meter = new BudgetMeter(new Limits(LATER, 1_000), fixed);
-    meter.watch(() -> growing);
+    meter.trackMemory(() -> growing);
     try {
       meter.tick();
-    } catch (BudgetSpentException unused) {
+    } catch (BudgetExceededException unused) {
       return false;
     }
     return !meter.outOfMemory();

@@ -50,7 +50,7 @@ class ConfigurationLayoutTest {
     long[] one = new long[layout.stride];
     long[] other = one.clone();
     other[layout.width] = 17;
-    assertThat(layout.isAsGood(one, 0, other, 0)).isTrue();
+    assertThat(layout.dominates(one, 0, other, 0)).isTrue();
     assertThat(layout.distance(one, 0, other)).isZero();
   }
 
@@ -75,10 +75,10 @@ class ConfigurationLayoutTest {
           shape.neighbour(random.nextInt(3) == 0 ? shape.neighbour(one, random) : one, random);
       boolean expected = one.isAsGood(other);
       good += expected ? 1 : 0;
-      assertThat(shape.layout.isAsGood(moved(shape.packed(one), 3), 3, shape.packed(other), 0))
+      assertThat(shape.layout.dominates(moved(shape.packed(one), 3), 3, shape.packed(other), 0))
           .as(() -> one + " and " + other)
           .isEqualTo(expected);
-      assertThat(shape.layout.isAsGood(shape.packed(one), 0, moved(shape.packed(other), 2), 2))
+      assertThat(shape.layout.dominates(shape.packed(one), 0, moved(shape.packed(other), 2), 2))
           .isEqualTo(expected);
     }
     assertThat(good).isBetween(PAIRS / 5, PAIRS * 4 / 5);
@@ -125,16 +125,15 @@ class ConfigurationLayoutTest {
       for (int c = 0; c < plain.used().size(); c++) {
         expected += 4096 / (1 + shape.timeline.classes[c].length - plain.used().get(c));
       }
-      assertThat(shape.layout.burden(moved(shape.packed(plain), 2), 2, inFlight))
-          .isEqualTo(expected);
+      assertThat(shape.layout.cost(moved(shape.packed(plain), 2), 2, inFlight)).isEqualTo(expected);
     }
   }
 
   private static void assertWords(Configurations shape, int slotWords, int width) {
     assertThat(shape.layout.slotWords).isEqualTo(slotWords);
-    assertThat(shape.layout.may).isEqualTo(1);
-    assertThat(shape.layout.must).isEqualTo(1 + slotWords);
-    assertThat(shape.layout.counts).isEqualTo(1 + 2 * slotWords);
+    assertThat(shape.layout.mayOffset).isEqualTo(1);
+    assertThat(shape.layout.mustOffset).isEqualTo(1 + slotWords);
+    assertThat(shape.layout.countsOffset).isEqualTo(1 + 2 * slotWords);
     assertThat(shape.layout.width).isEqualTo(width);
     assertThat(shape.layout.stride).isEqualTo(width);
   }

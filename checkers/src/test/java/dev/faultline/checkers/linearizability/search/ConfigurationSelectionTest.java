@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.search.Configurations.Plain;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +108,7 @@ class ConfigurationSelectionTest {
       AtomicInteger left = new AtomicInteger(stop);
       Limits limits = new Limits(1, 1 << 20, () -> left.getAndDecrement() > 0 ? 0 : 1);
       assertThatThrownBy(() -> frontier.best(20_000, inFlight, limits))
-          .isInstanceOf(BudgetSpentException.class);
+          .isInstanceOf(BudgetExceededException.class);
     }
   }
 

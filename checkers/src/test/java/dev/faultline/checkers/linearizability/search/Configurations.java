@@ -71,8 +71,12 @@ final class Configurations {
   long[] packed(Plain plain) {
     long[] words = new long[layout.stride];
     words[0] = plain.state();
-    plain.may().forEach(slot -> words[layout.may + slot / Long.SIZE] |= 1L << slot % Long.SIZE);
-    plain.must().forEach(slot -> words[layout.must + slot / Long.SIZE] |= 1L << slot % Long.SIZE);
+    plain
+        .may()
+        .forEach(slot -> words[layout.mayOffset + slot / Long.SIZE] |= 1L << slot % Long.SIZE);
+    plain
+        .must()
+        .forEach(slot -> words[layout.mustOffset + slot / Long.SIZE] |= 1L << slot % Long.SIZE);
     for (int i = 0; i < plain.used().size(); i++) {
       for (int times = 0; times < plain.used().get(i); times++) {
         layout.use(words, i);
@@ -84,12 +88,12 @@ final class Configurations {
   Plain unpacked(long[] words) {
     Set<Integer> may = new TreeSet<>();
     Set<Integer> must = new TreeSet<>();
-    for (int slot = 0; slot < timeline.slots; slot++) {
+    for (int slot = 0; slot < timeline.slotCount; slot++) {
       long bit = 1L << slot % Long.SIZE;
-      if ((words[layout.may + slot / Long.SIZE] & bit) != 0) {
+      if ((words[layout.mayOffset + slot / Long.SIZE] & bit) != 0) {
         may.add(slot);
       }
-      if ((words[layout.must + slot / Long.SIZE] & bit) != 0) {
+      if ((words[layout.mustOffset + slot / Long.SIZE] & bit) != 0) {
         must.add(slot);
       }
     }
@@ -119,7 +123,7 @@ final class Configurations {
       used.set(at, random.nextInt(classSizes[at] + 1));
     } else {
       Set<Integer> changed = choice == 0 ? may : must;
-      int slot = random.nextInt(timeline.slots);
+      int slot = random.nextInt(timeline.slotCount);
       if (!changed.remove(slot)) {
         changed.add(slot);
       }
@@ -129,7 +133,7 @@ final class Configurations {
 
   private Set<Integer> slots(Random random) {
     Set<Integer> slots = new TreeSet<>();
-    for (int slot = 0; slot < timeline.slots; slot++) {
+    for (int slot = 0; slot < timeline.slotCount; slot++) {
       if (random.nextBoolean()) {
         slots.add(slot);
       }

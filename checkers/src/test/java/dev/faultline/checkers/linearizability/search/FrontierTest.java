@@ -30,7 +30,7 @@ class FrontierTest {
           expected.removeIf(other -> isAsGood(plain, other));
           expected.add(plain);
         }
-        assertThat(frontier.alive()).isEqualTo(expected.size());
+        assertThat(frontier.liveCount()).isEqualTo(expected.size());
       }
       assertThat(alive(frontier)).containsExactlyInAnyOrderElementsOf(expected);
     }
@@ -79,7 +79,7 @@ class FrontierTest {
       Plain plain = new Plain(state, Set.of(state % 4), Set.of(), List.of(0, 0));
       assertThat(frontier.addOrJoin(shape.packed(plain), 1)).isTrue();
     }
-    assertThat(frontier.alive()).isEqualTo(40);
+    assertThat(frontier.liveCount()).isEqualTo(40);
   }
 
   @Test
@@ -96,7 +96,7 @@ class FrontierTest {
     frontier.clear();
     // One crowd often follows another, so the room is kept for a while.
     assertThat(frontier.bytes()).isEqualTo(crowded);
-    assertThat(frontier.size()).isEqualTo(frontier.alive()).isZero();
+    assertThat(frontier.size()).isEqualTo(frontier.liveCount()).isZero();
     frontier.clear();
     assertThat(frontier.bytes()).isEqualTo(fresh.bytes());
     Plain plain = shape.random(random, STATES);
@@ -116,7 +116,7 @@ class FrontierTest {
     assertThat(frontier.isAlive(0)).isFalse();
     assertThat(frontier.isAlive(1)).isTrue();
     assertThat(frontier.size()).isEqualTo(2);
-    assertThat(frontier.alive()).isEqualTo(1);
+    assertThat(frontier.liveCount()).isEqualTo(1);
   }
 
   private List<Plain> alive(Frontier frontier) {
@@ -125,7 +125,7 @@ class FrontierTest {
     for (int i = 0; i < frontier.size(); i++) {
       if (frontier.isAlive(i)) {
         frontier.get(i, words);
-        assertThat(words[0]).isEqualTo(frontier.words()[frontier.from(i)]);
+        assertThat(words[0]).isEqualTo(frontier.words()[frontier.offsetOf(i)]);
         alive.add(shape.unpacked(words));
       }
     }

@@ -9,9 +9,9 @@ import dev.faultline.checkers.linearizability.BruteForce;
 import dev.faultline.checkers.linearizability.OneKey;
 import dev.faultline.checkers.linearizability.RandomHistories;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Limits.BudgetSpentException;
+import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.search.FrontierWalk.Ending;
+import dev.faultline.checkers.linearizability.search.FrontierWalk.Outcome;
 import dev.faultline.checkers.linearizability.search.FrontierWalk.Policy;
 import java.time.Duration;
 import java.util.List;
@@ -36,16 +36,16 @@ class FrontierWalkTest {
       boolean expected = BruteForce.isLinearizable(history);
       orders += expected ? 1 : 0;
       FrontierWalk dropping = pass(OneKey.encoded(history), Policy.DROP, 1);
-      Ending dropped = dropping.advance(size(history));
+      Outcome dropped = dropping.advance(size(history));
       FrontierWalk joining = pass(OneKey.encoded(history), Policy.JOIN, 1);
-      Ending joined = joining.advance(size(history));
+      Outcome joined = joining.advance(size(history));
       if (expected) {
-        assertThat(joined).isEqualTo(Ending.ARRIVED);
-        missed += dropped == Ending.DEAD ? 1 : 0;
-        assertThat(dropped == Ending.DEAD && dropping.isExact()).isFalse();
+        assertThat(joined).isEqualTo(Outcome.REACHED_TARGET);
+        missed += dropped == Outcome.EMPTY_FRONTIER ? 1 : 0;
+        assertThat(dropped == Outcome.EMPTY_FRONTIER && dropping.isExact()).isFalse();
       } else {
-        assertThat(dropped).isEqualTo(Ending.DEAD);
-        refuted += joined == Ending.DEAD ? 1 : 0;
+        assertThat(dropped).isEqualTo(Outcome.EMPTY_FRONTIER);
+        refuted += joined == Outcome.EMPTY_FRONTIER ? 1 : 0;
       }
     }
     assertThat(orders).isBetween(300, 1_200);
@@ -59,9 +59,12 @@ class FrontierWalkTest {
       History history = new RandomHistories(random, 4, 3, 0.1, 0.2, true).next(8);
       for (Policy policy : Policy.values()) {
         FrontierWalk pass = pass(OneKey.encoded(history), policy, WIDE);
-        Ending ending = pass.advance(size(history));
+        Outcome ending = pass.advance(size(history));
         assertThat(ending)
-            .isEqualTo(BruteForce.isLinearizable(history) ? Ending.ARRIVED : Ending.DEAD);
+            .isEqualTo(
+                BruteForce.isLinearizable(history)
+                    ? Outcome.REACHED_TARGET
+                    : Outcome.EMPTY_FRONTIER);
         assertThat(pass.isExact()).isTrue();
       }
     }
@@ -75,7 +78,7 @@ class FrontierWalkTest {
         Operations operations = OneKey.encoded(history);
         for (int width : List.of(1, 3)) {
           FrontierWalk joining = pass(operations, Policy.JOIN, width);
-          assertThat(joining.advance(size(history))).isNotEqualTo(Ending.DEAD);
+          assertThat(joining.advance(size(history))).isNotEqualTo(Outcome.EMPTY_FRONTIER);
         }
       }
     }
@@ -88,9 +91,9 @@ class FrontierWalkTest {
       Operations operations = OneKey.encoded(history);
       for (Policy policy : Policy.values()) {
         FrontierWalk straight = pass(operations, policy, 8);
-        Ending expected = straight.advance(size(history));
+        Outcome expected = straight.advance(size(history));
         FrontierWalk pass = pass(operations, policy, 8);
-        Ending ending = pass.advance(size(history));
+        Outcome ending = pass.advance(size(history));
         for (int target : List.of(200, 70, 0, -5, 130)) {
           pass.rewind(Math.min(target, pass.position()));
           assertThat(pass.position())
@@ -116,12 +119,12 @@ class FrontierWalkTest {
     script.ok(1).ok(2).ok(3).ok(4, "100").ok(5, "101").did(6, "read", "102");
     Operations operations = OneKey.encoded(script);
     FrontierWalk pass = pass(operations, Policy.DROP, 1);
-    Ending unused = pass.advance(92);
+    Outcome unused = pass.advance(92);
     assertThat(pass.isExact()).isFalse();
     pass.rewind(80);
     assertThat(pass.isExact()).isTrue();
     pass.setWidth(WIDE);
-    assertThat(pass.advance(92)).isEqualTo(Ending.ARRIVED);
+    assertThat(pass.advance(92)).isEqualTo(Outcome.REACHED_TARGET);
     assertThat(pass.isExact()).isTrue();
   }
 
@@ -129,7 +132,7 @@ class FrontierWalkTest {
   void standsAtTheCompletionThatCouldNotBePassed() {
     Script script = new Script().did(0, "write", "1").did(0, "read", "2").did(0, "write", "2");
     FrontierWalk pass = pass(OneKey.encoded(script), Policy.DROP, WIDE);
-    assertThat(pass.advance(6)).isEqualTo(Ending.DEAD);
+    assertThat(pass.advance(6)).isEqualTo(Outcome.EMPTY_FRONTIER);
     assertThat(pass.position()).isEqualTo(3);
   }
 
@@ -143,7 +146,7 @@ class FrontierWalkTest {
             limited(script, noTime),
             limited(script, new Limits(LATER, 100)),
             limited(nothingToDo, noTime))) {
-      assertThatThrownBy(() -> walk.advance(2)).isInstanceOf(BudgetSpentException.class);
+      assertThatThrownBy(() -> walk.advance(2)).isInstanceOf(BudgetExceededException.class);
     }
   }
 
@@ -157,8 +160,8 @@ class FrontierWalkTest {
       script.ok(8 - i);
     }
     Operations operations = OneKey.encoded("queue", script);
-    assertThat(pass(operations, Policy.JOIN, 1).advance(18)).isEqualTo(Ending.OVERFLOWED);
-    assertThat(pass(operations, Policy.DROP, 1).advance(18)).isEqualTo(Ending.ARRIVED);
+    assertThat(pass(operations, Policy.JOIN, 1).advance(18)).isEqualTo(Outcome.OVERFLOWED);
+    assertThat(pass(operations, Policy.DROP, 1).advance(18)).isEqualTo(Outcome.REACHED_TARGET);
   }
 
   @Test
@@ -175,7 +178,7 @@ class FrontierWalkTest {
       Operations operations = OneKey.encoded(script);
       for (Policy policy : Policy.values()) {
         assertThat(pass(operations, policy, WIDE).advance(146))
-            .isEqualTo(last.equals("69") ? Ending.ARRIVED : Ending.DEAD);
+            .isEqualTo(last.equals("69") ? Outcome.REACHED_TARGET : Outcome.EMPTY_FRONTIER);
       }
     }
   }
@@ -193,11 +196,11 @@ class FrontierWalkTest {
     pass.setWidth(1);
     long before = meter.peakBytes();
     assertThat(before).isEqualTo(3 * new Frontier(layout).bytes());
-    assertThat(pass.advance(2_000)).isEqualTo(Ending.ARRIVED);
+    assertThat(pass.advance(2_000)).isEqualTo(Outcome.REACHED_TARGET);
     long checkpoints = 2_000 / 64 + 1;
     assertThat(meter.peakBytes()).isEqualTo(before + checkpoints * layout.stride * Long.BYTES);
     pass.rewind(0);
-    assertThat(pass.advance(2_000)).isEqualTo(Ending.ARRIVED);
+    assertThat(pass.advance(2_000)).isEqualTo(Outcome.REACHED_TARGET);
     assertThat(meter.peakBytes()).isEqualTo(before + checkpoints * layout.stride * Long.BYTES);
   }
 

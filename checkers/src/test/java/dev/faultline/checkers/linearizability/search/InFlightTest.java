@@ -64,7 +64,7 @@ class InFlightTest {
     for (int at = 0; at < position; at++) {
       int operation = timeline.operationAt(at);
       if (timeline.isIndeterminate(operation)) {
-        invoked[timeline.places[operation]]++;
+        invoked[timeline.slotOrClass[operation]]++;
       } else if (timeline.isCompletion(at)) {
         expected.remove(Integer.valueOf(operation));
       } else {
@@ -80,18 +80,18 @@ class InFlightTest {
         .containsExactlyInAnyOrderElementsOf(
             expected.stream()
                 .filter(operation -> space.overwrites(timeline.call(operation)))
-                .map(operation -> timeline.places[operation])
+                .map(operation -> timeline.slotOrClass[operation])
                 .toList());
     // Twice, because the answers for a state are remembered.
     for (int state = 0; state < 8; state++) {
       int asked = state % 4;
-      int from = inFlight.unchanging(asked);
+      int from = inFlight.noOpSlotsOffset(asked);
       int to = from + inFlight.blind.length;
       assertThat(slots(Arrays.copyOfRange(inFlight.cachedSlots, from, to)))
           .containsExactlyInAnyOrderElementsOf(
               expected.stream()
                   .filter(operation -> space.step(asked, timeline.call(operation)) == asked)
-                  .map(operation -> timeline.places[operation])
+                  .map(operation -> timeline.slotOrClass[operation])
                   .toList());
     }
   }

@@ -45,7 +45,7 @@ class LinearizationTest {
     script.did(0, "add", "1").did(0, "contains", "1", "true");
     script.did(0, "contains", "2", "true").did(0, "contains", "3", "true");
     SearchResult result = decide("set");
-    assertThat(result).isInstanceOf(SearchResult.Blocked.class);
+    assertThat(result).isInstanceOf(SearchResult.NotLinearizable.class);
     assertThat(blocked("set")).isEqualTo(5);
   }
 
@@ -106,7 +106,7 @@ class LinearizationTest {
         IntStream.range(0, 100).mapToObj(i -> new Operation(2 * i, 2 * i + 1, tick)).toList();
     ticks.runs.set(-1);
     SearchResult result = Linearization.decide(Operations.of(ticks, operations), limits);
-    return ((SearchResult.Blocked) result).blocked();
+    return ((SearchResult.NotLinearizable) result).completion();
   }
 
   /** An object whose algorithm knows of a contradiction once enough operations completed. */
@@ -148,7 +148,8 @@ class LinearizationTest {
   }
 
   private int blocked(String model) {
-    return decide(model) instanceof SearchResult.Blocked(int blocked, long unused, long unused2)
+    return decide(model)
+            instanceof SearchResult.NotLinearizable(int blocked, long unused, long unused2)
         ? blocked
         : -1;
   }

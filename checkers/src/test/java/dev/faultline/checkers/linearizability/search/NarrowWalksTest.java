@@ -91,21 +91,23 @@ class NarrowWalksTest {
     for (int width = 1; width <= MAX_WIDTH; width++) {
       assertThat(walk(model, operations, FrontierWalk.Policy.JOIN, width))
           .as("joining, width %s, of %s", width, operations)
-          .isNotEqualTo(hasOrder ? FrontierWalk.Ending.DEAD : null);
+          .isNotEqualTo(hasOrder ? FrontierWalk.Outcome.EMPTY_FRONTIER : null);
     }
-    FrontierWalk.Ending dropped = walk(model, operations, FrontierWalk.Policy.DROP, 1);
-    assertThat(dropped == FrontierWalk.Ending.ARRIVED && !hasOrder)
+    FrontierWalk.Outcome dropped = walk(model, operations, FrontierWalk.Policy.DROP, 1);
+    assertThat(dropped == FrontierWalk.Outcome.REACHED_TARGET && !hasOrder)
         .as("dropping, of %s", operations)
         .isFalse();
     for (FrontierWalk.Policy policy : FrontierWalk.Policy.values()) {
       assertThat(walk(model, operations, policy, UNBOUNDED))
           .as("%s, of %s", policy, operations)
-          .isEqualTo(hasOrder ? FrontierWalk.Ending.ARRIVED : FrontierWalk.Ending.DEAD);
+          .isEqualTo(
+              hasOrder ? FrontierWalk.Outcome.REACHED_TARGET : FrontierWalk.Outcome.EMPTY_FRONTIER);
     }
-    return walk(model, operations, FrontierWalk.Policy.JOIN, 1) == FrontierWalk.Ending.DEAD;
+    return walk(model, operations, FrontierWalk.Policy.JOIN, 1)
+        == FrontierWalk.Outcome.EMPTY_FRONTIER;
   }
 
-  private static FrontierWalk.Ending walk(
+  private static FrontierWalk.Outcome walk(
       Model<?> model, List<Operation> operations, FrontierWalk.Policy policy, int width) {
     Operations all = Operations.of(model, operations);
     Timeline timeline = new Timeline(all);

@@ -89,8 +89,9 @@ class SearchCostTest {
     String answer =
         switch (result) {
           case SearchResult.Linearizable unused -> "linearizable";
-          case SearchResult.Blocked(int event, long unused, long unused2) -> "blocked at " + event;
-          case SearchResult.GaveUp(boolean memory, int passed, long unused, long unused2) ->
+          case SearchResult.NotLinearizable(int event, long unused, long unused2) ->
+              "blocked at " + event;
+          case SearchResult.BudgetExceeded(boolean memory, int passed, long unused, long unused2) ->
               "out of " + (memory ? "memory" : "time") + " after " + passed;
         };
     return answer + ", " + result.states() + " states, " + (result.peakBytes() - before) + " bytes";

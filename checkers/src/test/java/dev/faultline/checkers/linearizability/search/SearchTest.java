@@ -37,10 +37,10 @@ class SearchTest {
               new BudgetMeter(AMPLE, 0),
               null);
       wide.setWidth(1 << 20);
-      FrontierWalk.Ending ending = wide.advance(timeline.size());
+      FrontierWalk.Outcome ending = wide.advance(timeline.size());
       assertThat(wide.isExact()).isTrue();
       SearchResult result = Search.run(operations, AMPLE);
-      if (ending == FrontierWalk.Ending.ARRIVED) {
+      if (ending == FrontierWalk.Outcome.REACHED_TARGET) {
         assertThat(result).isInstanceOf(SearchResult.Linearizable.class);
         assertHasOrder(operations);
       } else {
@@ -48,8 +48,8 @@ class SearchTest {
         int blocked = operations.completion(timeline.operationAt(wide.position()));
         assertThat(result)
             .isInstanceOfSatisfying(
-                SearchResult.Blocked.class,
-                found -> assertThat(found.blocked()).isEqualTo(blocked));
+                SearchResult.NotLinearizable.class,
+                found -> assertThat(found.completion()).isEqualTo(blocked));
       }
     }
     assertThat(invalid).isBetween(15, 45);
@@ -67,11 +67,12 @@ class SearchTest {
       Timeline timeline = new Timeline(operations);
       FrontierWalk wide = pass(timeline, FrontierWalk.Policy.DROP);
       wide.setWidth(1 << 20);
-      FrontierWalk.Ending ending = wide.advance(timeline.size());
+      FrontierWalk.Outcome ending = wide.advance(timeline.size());
       assertThat(wide.isExact()).isTrue();
-      assertThat(ending).isIn(FrontierWalk.Ending.ARRIVED, FrontierWalk.Ending.DEAD);
+      assertThat(ending)
+          .isIn(FrontierWalk.Outcome.REACHED_TARGET, FrontierWalk.Outcome.EMPTY_FRONTIER);
       SearchResult result = Search.run(operations, AMPLE);
-      if (ending == FrontierWalk.Ending.ARRIVED) {
+      if (ending == FrontierWalk.Outcome.REACHED_TARGET) {
         assertThat(result).isInstanceOf(SearchResult.Linearizable.class);
         continue;
       }
@@ -79,7 +80,8 @@ class SearchTest {
       int blocked = operations.completion(timeline.operationAt(wide.position()));
       assertThat(result)
           .isInstanceOfSatisfying(
-              SearchResult.Blocked.class, found -> assertThat(found.blocked()).isEqualTo(blocked));
+              SearchResult.NotLinearizable.class,
+              found -> assertThat(found.completion()).isEqualTo(blocked));
     }
     assertThat(invalid).isBetween(20, 100);
   }
@@ -122,7 +124,7 @@ class SearchTest {
     for (int i = 0; i < 5; i++) {
       Operations operations =
           OneKey.encoded(new RandomHistories(random, 150, 4, 0, 0.02, true).next(300));
-      assertThat(new Timeline(operations).slots).isGreaterThan(Long.SIZE);
+      assertThat(new Timeline(operations).slotCount).isGreaterThan(Long.SIZE);
       assertHasOrder(operations);
     }
   }
@@ -130,7 +132,7 @@ class SearchTest {
   /** The order that a search remembers is one. */
   private static void assertHasOrder(Operations operations) {
     int[] order = Search.order(operations, AMPLE).orElseThrow();
-    assertThat(operations.isOrder(order, AMPLE)).isTrue();
+    assertThat(operations.isLinearization(order, AMPLE)).isTrue();
   }
 
   @Test
@@ -140,7 +142,7 @@ class SearchTest {
       Operations operations =
           OneKey.encoded(new RandomHistories(random, 40, 4, 0.02, 0.03, true).next(250));
       SearchResult result = Search.run(operations, AMPLE);
-      assertThat(result).isNotInstanceOf(SearchResult.GaveUp.class);
+      assertThat(result).isNotInstanceOf(SearchResult.BudgetExceeded.class);
       states += result.states();
     }
     // What it was when this was written, and a little more: a pruning that no longer prunes is
@@ -158,7 +160,7 @@ class SearchTest {
     Operations operations = OneKey.encoded(script);
     assertThat(Search.run(operations, new Limits(System.nanoTime(), 1 << 28)))
         .isInstanceOfSatisfying(
-            SearchResult.GaveUp.class,
+            SearchResult.BudgetExceeded.class,
             result -> {
               assertThat(result.outOfMemory()).isFalse();
               assertThat(result.completionsPassed()).isZero();
@@ -170,7 +172,7 @@ class SearchTest {
     int furthest = 0;
     for (long room = 0; room < 1 << 20; room += 1 << 13) {
       Limits tight = new Limits(AMPLE.deadlineNanos(), before + room);
-      if (Search.run(busy, tight) instanceof SearchResult.GaveUp gaveUp) {
+      if (Search.run(busy, tight) instanceof SearchResult.BudgetExceeded gaveUp) {
         assertThat(gaveUp.outOfMemory()).isTrue();
         furthest = Math.max(furthest, gaveUp.completionsPassed());
       }

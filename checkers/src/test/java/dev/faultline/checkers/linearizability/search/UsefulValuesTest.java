@@ -65,7 +65,7 @@ class UsefulValuesTest {
     RegisterSpace space = (RegisterSpace) encoded.space();
     Map<String, Integer> numbers = new LinkedHashMap<>();
     for (String value : List.of("null", "1", "2", "3", "4", "5", "6", "7", "9", "68")) {
-      numbers.put(value, space.needs(space.number(Told.call("read -> " + value))));
+      numbers.put(value, space.requires(space.number(Told.call("read -> " + value))));
     }
     Timeline timeline = new Timeline(encoded);
     ConfigurationLayout layout = new ConfigurationLayout(timeline, false);
@@ -74,12 +74,12 @@ class UsefulValuesTest {
     UsefulValues useful = new UsefulValues(space, timeline, inFlight);
     long[] configuration = new long[layout.stride];
     for (int operation : operations) {
-      int slot = timeline.places[operation];
-      configuration[layout.must + slot / Long.SIZE] |= 1L << slot;
+      int slot = timeline.slotOrClass[operation];
+      configuration[layout.mustOffset + slot / Long.SIZE] |= 1L << slot;
     }
-    useful.aim(configuration, layout);
+    useful.computeFor(configuration, layout);
     return numbers.keySet().stream()
-        .filter(value -> useful.isOfUse(Objects.requireNonNull(numbers.get(value))))
+        .filter(value -> useful.isUseful(Objects.requireNonNull(numbers.get(value))))
         .toList();
   }
 }

@@ -26,17 +26,19 @@ class CycleTest {
 
   @Test
   void neighbouringStepsInTimeAreOne() {
-    assertThat(cycle(new int[] {1, 2, 3, 4}, RW, REALTIME, REALTIME, REALTIME).joined())
+    assertThat(
+            cycle(new int[] {1, 2, 3, 4}, RW, REALTIME, REALTIME, REALTIME).mergeTransitiveEdges())
         .hasToString("G2-item: 1 -rw-> 2 -realtime-> 1");
-    assertThat(cycle(new int[] {1, 2, 3}, PROCESS, PROCESS, RW).joined())
+    assertThat(cycle(new int[] {1, 2, 3}, PROCESS, PROCESS, RW).mergeTransitiveEdges())
         .hasToString("G2-item: 1 -process-> 3 -rw-> 1");
-    assertThat(cycle(new int[] {1, 2, 3, 4}, REALTIME, RW, WW, REALTIME).joined())
+    assertThat(cycle(new int[] {1, 2, 3, 4}, REALTIME, RW, WW, REALTIME).mergeTransitiveEdges())
         .as("across the seam")
         .hasToString("G2-item: 2 -rw-> 3 -ww-> 4 -realtime-> 2");
-    assertThat(cycle(new int[] {1, 2, 3}, WW, WW, RW).joined())
+    assertThat(cycle(new int[] {1, 2, 3}, WW, WW, RW).mergeTransitiveEdges())
         .as("steps of data are not")
         .hasToString("G2-item: 1 -ww-> 2 -ww-> 3 -rw-> 1");
-    assertThat(cycle(new int[] {1, 2, 3}, RW, REALTIME, PROCESS).joined().length()).isEqualTo(3);
+    assertThat(cycle(new int[] {1, 2, 3}, RW, REALTIME, PROCESS).mergeTransitiveEdges().length())
+        .isEqualTo(3);
   }
 
   private static Cycle cycle(int[] nodes, int... kinds) {

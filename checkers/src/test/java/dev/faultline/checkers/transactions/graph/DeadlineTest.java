@@ -41,14 +41,14 @@ class DeadlineTest {
   void onceOverItStaysSo() {
     long[] now = {-1};
     Deadline deadline = new Deadline(0, () -> now[0]);
-    assertThat(deadline.isOver()).isFalse();
-    assertThat(deadline.struck()).isFalse();
+    assertThat(deadline.isExpired()).isFalse();
+    assertThat(deadline.workTimedOut()).isFalse();
     now[0] = 1;
-    assertThat(deadline.struck()).as("nobody has been stopped yet").isFalse();
-    assertThat(deadline.isOver()).isTrue();
+    assertThat(deadline.workTimedOut()).as("nobody has been stopped yet").isFalse();
+    assertThat(deadline.isExpired()).isTrue();
     now[0] = -1;
-    assertThat(deadline.isOver()).isTrue();
-    assertThat(deadline.struck()).isTrue();
+    assertThat(deadline.isExpired()).isTrue();
+    assertThat(deadline.workTimedOut()).isTrue();
     assertThatThrownBy(() -> steps(deadline, MAX_STEPS))
         .isInstanceOf(Deadline.OutOfTimeException.class);
   }
@@ -59,11 +59,11 @@ class DeadlineTest {
     Deadline whole = new Deadline(100, () -> now[0]);
     Deadline half = whole.half();
     now[0] = 50;
-    assertThat(half.isOver()).isFalse();
+    assertThat(half.isExpired()).isFalse();
     now[0] = 51;
-    assertThat(half.isOver()).isTrue();
-    assertThat(whole.isOver()).isFalse();
-    assertThat(whole.struck()).isTrue();
+    assertThat(half.isExpired()).isTrue();
+    assertThat(whole.isExpired()).isFalse();
+    assertThat(whole.workTimedOut()).isTrue();
   }
 
   @Test
@@ -90,7 +90,7 @@ class DeadlineTest {
     assertThatThrownBy(() -> StrongComponents.of(path, deadline))
         .isInstanceOf(Deadline.OutOfTimeException.class);
     assertThat(visited[0]).isLessThan(3 * MAX_STEPS);
-    assertThat(deadline.struck()).isTrue();
+    assertThat(deadline.workTimedOut()).isTrue();
   }
 
   /**
@@ -112,7 +112,7 @@ class DeadlineTest {
         Looks clock = new Looks(last);
         Deadline deadline = new Deadline(0, clock);
         List<Cycle> found = search(graph, members, deadline);
-        assertThat(deadline.struck()).isTrue();
+        assertThat(deadline.workTimedOut()).isTrue();
         assertThat(clock.looks).isBetween(last, last + LAST_LOOKS);
         assertThat(found).allSatisfy(cycle -> assertIsThere(graph, cycle));
       }

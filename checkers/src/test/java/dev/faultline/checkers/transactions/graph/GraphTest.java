@@ -148,7 +148,7 @@ class GraphTest {
   void eachKindHasItsWord() {
     Map<Integer, String> words = new TreeMap<>();
     for (int kind = 1; kind <= 16; kind *= 2) {
-      words.put(kind, Dependency.word(kind));
+      words.put(kind, Dependency.label(kind));
     }
     assertThat(words.values()).containsExactly("ww", "wr", "rw", "process", "realtime");
   }

@@ -59,7 +59,7 @@ final class RandomGraph {
   RandomGraph crowd(int size) {
     int[] readers = random.ints(size, 0, nodes).distinct().toArray();
     int[] writers = random.ints(size, 0, nodes).distinct().toArray();
-    builder.addAll(readers, writers);
+    builder.addAntiDependencies(readers, writers);
     for (int reader : readers) {
       for (int writer : writers) {
         kinds[reader][writer] |= reader == writer ? 0 : Dependency.RW;
@@ -113,7 +113,7 @@ final class RandomGraph {
     int[][] way = new int[nodes][nodes];
     for (int from = 0; from < nodes; from++) {
       int row = from;
-      IntUnaryOperator length = to -> wanted.isOnWay(kinds[row][to]) ? 1 : NO_WAY;
+      IntUnaryOperator length = to -> wanted.isAllowedOnPath(kinds[row][to]) ? 1 : NO_WAY;
       Arrays.setAll(way[from], length);
     }
     for (int via = 0; via < nodes; via++) {
@@ -154,7 +154,7 @@ final class RandomGraph {
       CycleClass wanted, int node, boolean overwrote, int goal, boolean[] visited, int limit) {
     int shortest = NO_WAY;
     for (int to = 0; to < nodes && limit > 0; to++) {
-      boolean isWeak = wanted.isOnWay(kinds[node][to]);
+      boolean isWeak = wanted.isAllowedOnPath(kinds[node][to]);
       boolean isOver = !overwrote && (kinds[node][to] & Dependency.RW) != 0;
       if (to == goal) {
         shortest = isWeak ? 1 : shortest;

@@ -2,7 +2,7 @@ package dev.faultline.checkers.transactions.graph;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.checkers.transactions.graph.CycleClass.Form;
+import dev.faultline.checkers.transactions.graph.CycleClass.Variant;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +19,12 @@ class WitnessOracleTest {
   };
   private static final List<CycleClass> DATA =
       List.of(
-          CycleClass.writes(Form.DATA),
-          CycleClass.reads(Form.DATA),
-          CycleClass.single(Form.DATA),
-          CycleClass.any(Form.DATA));
+          CycleClass.g0(Variant.DATA),
+          CycleClass.g1c(Variant.DATA),
+          CycleClass.gSingle(Variant.DATA),
+          CycleClass.g2(Variant.DATA));
   private static final List<CycleClass> REAL_TIME =
-      List.of(CycleClass.single(Form.REAL_TIME), CycleClass.any(Form.REAL_TIME));
+      List.of(CycleClass.gSingle(Variant.REAL_TIME), CycleClass.g2(Variant.REAL_TIME));
 
   private int found;
 
@@ -54,12 +54,12 @@ class WitnessOracleTest {
       graph.inRealTime(1 + random.nextInt(6));
       REAL_TIME.forEach(wanted -> assertShortest(graph, wanted));
       // These begin in real time, and are looked for where the data alone make no such circle.
-      boolean isOfWrites = graph.shortest(CycleClass.writes(Form.DATA)) < RandomGraph.NO_WAY;
+      boolean isOfWrites = graph.shortest(CycleClass.g0(Variant.DATA)) < RandomGraph.NO_WAY;
       if (!isOfWrites) {
-        assertShortest(graph, CycleClass.writes(Form.REAL_TIME));
+        assertShortest(graph, CycleClass.g0(Variant.REAL_TIME));
       }
-      if (!isOfWrites && graph.shortest(CycleClass.reads(Form.DATA)) >= RandomGraph.NO_WAY) {
-        assertShortest(graph, CycleClass.reads(Form.REAL_TIME));
+      if (!isOfWrites && graph.shortest(CycleClass.g1c(Variant.DATA)) >= RandomGraph.NO_WAY) {
+        assertShortest(graph, CycleClass.g1c(Variant.REAL_TIME));
       }
     }
     assertThat(found).isBetween(150, 1_000);
@@ -79,7 +79,7 @@ class WitnessOracleTest {
       if (random.nextBoolean()) {
         graph.crowd(3);
       }
-      assertShortest(graph, CycleClass.single(Form.DATA));
+      assertShortest(graph, CycleClass.gSingle(Variant.DATA));
     }
     assertThat(found).isBetween(8, 25);
   }
@@ -89,10 +89,10 @@ class WitnessOracleTest {
     int nodes = 300;
     for (int place = 0; place + 3 < nodes; place += 38) {
       RandomGraph graph = ring(new Random(place), nodes);
-      assertThat(witness(graph, CycleClass.single(Form.DATA))).isNull();
-      assertThat(witness(graph, CycleClass.nonadjacent(Form.DATA))).isNotNull();
+      assertThat(witness(graph, CycleClass.gSingle(Variant.DATA))).isNull();
+      assertThat(witness(graph, CycleClass.gNonadjacent(Variant.DATA))).isNotNull();
       graph.edge(place + 2, place, Dependency.WR);
-      assertThat(witness(graph, CycleClass.single(Form.DATA)))
+      assertThat(witness(graph, CycleClass.gSingle(Variant.DATA)))
           .hasToString(
               "G-single-item: %d -rw-> %d -ww-> %d -wr-> %d"
                   .formatted(place, place + 1, place + 2, place));
@@ -117,12 +117,12 @@ class WitnessOracleTest {
       if (random.nextInt(3) == 0) {
         graph.crowd(1 + random.nextInt(3));
       }
-      Form form = Form.DATA;
+      Variant form = Variant.DATA;
       if (random.nextInt(3) == 0) {
         graph.inRealTime(1 + random.nextInt(6));
-        form = Form.REAL_TIME;
+        form = Variant.REAL_TIME;
       }
-      CycleClass wanted = CycleClass.nonadjacent(form);
+      CycleClass wanted = CycleClass.gNonadjacent(form);
       Cycle cycle = witness(graph, wanted);
       if (cycle != null) {
         assertIs(graph, wanted, cycle);
@@ -132,7 +132,7 @@ class WitnessOracleTest {
         }
         assertThat(cycle.length()).as("seed " + seed).isEqualTo(graph.shortestApart(wanted));
         found++;
-      } else if (witness(graph, CycleClass.single(form)) == null) {
+      } else if (witness(graph, CycleClass.gSingle(form)) == null) {
         assertThat(graph.shortestApart(wanted)).as("seed " + seed).isEqualTo(RandomGraph.NO_WAY);
       }
     }
@@ -163,7 +163,7 @@ class WitnessOracleTest {
       assertThat(graph.kinds(cycle.node(place), cycle.node(place + 1)) & kind)
           .as(cycle::toString)
           .isEqualTo(kind);
-      assertThat(kind & (wanted.way() | wanted.needs())).isEqualTo(kind);
+      assertThat(kind & (wanted.pathKinds() | wanted.requiredStartKinds())).isEqualTo(kind);
       needed += wanted.canStart(kind) ? 1 : 0;
     }
     assertThat(needed).isPositive();
@@ -174,11 +174,11 @@ class WitnessOracleTest {
     DependencyGraph graph = random.graph();
     Cycle best = null;
     for (int[] members : graph.components(Deadline.never())) {
-      DependencyGraph component = graph.among(members, Deadline.never());
+      DependencyGraph component = graph.subgraph(members, Deadline.never());
       Cycle cycle =
-          new WitnessSearch(component, wanted, new Deadline(Long.MAX_VALUE / 2)).shortest();
+          new ShortestCycleSearch(component, wanted, new Deadline(Long.MAX_VALUE / 2)).shortest();
       if (cycle != null && (best == null || cycle.length() < best.length())) {
-        best = cycle.of(members);
+        best = cycle.mapNodes(members);
       }
     }
     return best;

@@ -34,16 +34,15 @@ class ModelLatticeTest {
         .doesNotContain(Anomaly.G2_ITEM)
         .contains(Anomaly.G_NONADJACENT_ITEM, Anomaly.G_SINGLE_ITEM, Anomaly.LOST_UPDATE);
     assertThat(ModelLattice.prohibited(ConsistencyModel.SERIALIZABLE)).contains(Anomaly.G2_ITEM);
-    assertThat(ModelLattice.impossible(EnumSet.of(Anomaly.G2_ITEM)).not())
+    assertThat(ModelLattice.ruledOutBy(EnumSet.of(Anomaly.G2_ITEM)).weakest())
         .containsExactly(ConsistencyModel.REPEATABLE_READ);
   }
 
   @Test
   void anomaliesOfRealTimeLeaveModelsWithoutRealTimeStanding() {
-    ModelLattice.Impossible out =
-        ModelLattice.impossible(EnumSet.of(Anomaly.G_SINGLE_ITEM_REALTIME));
-    assertThat(out.not()).containsExactly(ConsistencyModel.STRONG_SNAPSHOT_ISOLATION);
-    assertThat(out.alsoNot()).containsExactly(ConsistencyModel.STRICT_SERIALIZABLE);
+    ModelLattice.RuledOut out = ModelLattice.ruledOutBy(EnumSet.of(Anomaly.G_SINGLE_ITEM_REALTIME));
+    assertThat(out.weakest()).containsExactly(ConsistencyModel.STRONG_SNAPSHOT_ISOLATION);
+    assertThat(out.stronger()).containsExactly(ConsistencyModel.STRICT_SERIALIZABLE);
   }
 
   @Test
@@ -80,12 +79,12 @@ class ModelLatticeTest {
         .forEach((name, boundary) -> {
           Optional<Anomaly> anomaly = Anomaly.named(name);
           if (anomaly.isPresent()) {
-            ModelLattice.Impossible ours = ModelLattice.impossible(EnumSet.of(anomaly.get()));
+            ModelLattice.RuledOut ours = ModelLattice.ruledOutBy(EnumSet.of(anomaly.get()));
             Map<String, Json> theirs = ((Json.Obj) boundary).members();
-            assertThat(models(ours.not()))
+            assertThat(models(ours.weakest()))
                 .as(name)
                 .isEqualTo(models(theirs.getOrDefault("not", Json.NULL)));
-            assertThat(models(ours.alsoNot()))
+            assertThat(models(ours.stronger()))
                 .as(name)
                 .isEqualTo(models(theirs.getOrDefault("alsoNot", Json.NULL)));
           }

@@ -16,7 +16,7 @@ public record BootState(
     DurableState state, @Nullable Snapshot snapshot, List<Entry> log, long incarnation) {
 
   /** The base of the incarnation numbers of nodes that join an existing cluster. */
-  private static final long NEWCOMERS = 1L << 40;
+  private static final long JOINER_INCARNATION_BASE = 1L << 40;
 
   public BootState {
     log = List.copyOf(log);
@@ -27,16 +27,16 @@ public record BootState(
    * disk. It exceeds the incarnations of any earlier node of the same name, so that the proposals
    * of the two are not confused.
    */
-  public static long newcomer(long nowMillis) {
-    return NEWCOMERS + nowMillis;
+  public static long joinerIncarnation(long nowMillis) {
+    return JOINER_INCARNATION_BASE + nowMillis;
   }
 
   /**
    * Returns whether this node joined an existing cluster. If so, it must learn the membership from
    * the log.
    */
-  public boolean isNewcomer() {
-    return incarnation >= NEWCOMERS;
+  public boolean joinedExistingCluster() {
+    return incarnation >= JOINER_INCARNATION_BASE;
   }
 
   /**

@@ -23,7 +23,7 @@ public final class Configuration {
 
   public static final Configuration UNKNOWN = new Configuration(0, List.of());
 
-  public enum Standing {
+  public enum MemberType {
     /** A voting member, which counts toward quorums. */
     VOTER,
     /** A non-voting member that is promoted automatically once it has caught up. */
@@ -39,7 +39,7 @@ public final class Configuration {
    * @param since the index of the entry that added the member, or 0 for an initial member
    * @param peerUrls the peer URLs that are reported to clients; empty for the default
    */
-  public record Member(NodeId node, long since, Standing standing, List<String> peerUrls) {
+  public record Member(NodeId node, long since, MemberType type, List<String> peerUrls) {
 
     public Member {
       peerUrls = List.copyOf(peerUrls);
@@ -52,14 +52,14 @@ public final class Configuration {
 
   /** Creates the initial configuration of a new cluster, in which every member is a voter. */
   public Configuration(Collection<NodeId> voters) {
-    this(0, voters.stream().map(node -> new Member(node, 0, Standing.VOTER, List.of())).toList());
+    this(0, voters.stream().map(node -> new Member(node, 0, MemberType.VOTER, List.of())).toList());
   }
 
   public Configuration(long index, Collection<Member> members) {
     this.index = index;
     for (Member member : members) {
       this.members.put(member.node(), member);
-      if (member.standing() == Standing.VOTER) {
+      if (member.type() == MemberType.VOTER) {
         voters.add(member.node());
       }
     }
@@ -96,8 +96,8 @@ public final class Configuration {
       sizeBytes +=
           EntryCodec.sizeBytes(member.node())
               + Long.BYTES
-              + EntryCodec.sizeBytes(member.standing())
-              + textsBytes(member.peerUrls());
+              + EntryCodec.sizeBytes(member.type())
+              + stringsSizeBytes(member.peerUrls());
     }
     return sizeBytes;
   }
@@ -106,8 +106,8 @@ public final class Configuration {
     out.putInt(members.size());
     for (Member member : members) {
       EntryCodec.writeNode(out, member.node());
-      EntryCodec.writeConstant(out.putLong(member.since()), member.standing());
-      writeTexts(out, member.peerUrls());
+      EntryCodec.writeEnum(out.putLong(member.since()), member.type());
+      writeStrings(out, member.peerUrls());
     }
   }
 
@@ -119,34 +119,34 @@ public final class Configuration {
           new Member(
               EntryCodec.readNode(in),
               in.getLong(),
-              Objects.requireNonNull(EntryCodec.readConstant(in, Standing.class)),
-              readTexts(in)));
+              Objects.requireNonNull(EntryCodec.readEnum(in, MemberType.class)),
+              readStrings(in)));
     }
     return members;
   }
 
-  private static int textsBytes(List<String> texts) {
+  private static int stringsSizeBytes(List<String> strings) {
     int sizeBytes = Integer.BYTES;
-    for (String text : texts) {
+    for (String text : strings) {
       sizeBytes += Integer.BYTES + text.getBytes(StandardCharsets.UTF_8).length;
     }
     return sizeBytes;
   }
 
-  private static void writeTexts(ByteBuffer out, List<String> texts) {
-    out.putInt(texts.size());
-    for (String text : texts) {
+  private static void writeStrings(ByteBuffer out, List<String> strings) {
+    out.putInt(strings.size());
+    for (String text : strings) {
       byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
       out.putInt(bytes.length).put(bytes);
     }
   }
 
-  private static List<String> readTexts(ByteBuffer in) {
+  private static List<String> readStrings(ByteBuffer in) {
     int count = EntryCodec.readCount(in, Integer.BYTES);
-    List<String> texts = new ArrayList<>(count);
+    List<String> strings = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      texts.add(new String(EntryCodec.readBytes(in), StandardCharsets.UTF_8));
+      strings.add(new String(EntryCodec.readBytes(in), StandardCharsets.UTF_8));
     }
-    return texts;
+    return strings;
   }
 }

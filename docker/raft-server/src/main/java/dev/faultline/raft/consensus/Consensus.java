@@ -65,10 +65,10 @@ public interface Consensus {
      * Allows the entries up to {@code index} to be discarded, because a durable snapshot covers
      * them.
      *
-     * @param tooOld the index up to which entries should not be retained even for lagging
+     * @param retentionCutoff the index up to which entries should not be retained even for lagging
      *     followers, because sending another snapshot is cheaper
      */
-    record Compact(long index, long tooOld) implements Input {}
+    record Compact(long index, long retentionCutoff) implements Input {}
 
     /**
      * Delivers a snapshot from another node. It may be stale: this node may already be further

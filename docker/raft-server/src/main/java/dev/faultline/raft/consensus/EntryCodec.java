@@ -19,13 +19,13 @@ public final class EntryCodec {
   private static final byte COMMAND = 1;
 
   private static final int MAX_NAME_BYTES = 255;
-  private static final int ENTRY_HEAD_BYTES = Long.BYTES + Long.BYTES + Byte.BYTES;
+  private static final int ENTRY_HEADER_BYTES = Long.BYTES + Long.BYTES + Byte.BYTES;
   private static final int COMMAND_FIXED_BYTES = 3 * Long.BYTES + Integer.BYTES;
 
   private EntryCodec() {}
 
   public static int sizeBytes(Entry entry) {
-    return ENTRY_HEAD_BYTES
+    return ENTRY_HEADER_BYTES
         + switch (entry.payload()) {
           case Payload.NoOp unused -> 0;
           case Payload.Command command -> sizeBytes(command);
@@ -70,7 +70,7 @@ public final class EntryCodec {
   }
 
   public static List<Entry> readAll(ByteBuffer in) {
-    int count = readCount(in, ENTRY_HEAD_BYTES);
+    int count = readCount(in, ENTRY_HEADER_BYTES);
     List<Entry> entries = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       entries.add(read(in));
@@ -102,11 +102,11 @@ public final class EntryCodec {
 
   /**
    * Reads an element count, and checks that the remaining bytes can hold that many elements of at
-   * least {@code leastBytes} each.
+   * least {@code minElementBytes} each.
    */
-  public static int readCount(ByteBuffer in, int leastBytes) {
+  public static int readCount(ByteBuffer in, int minElementBytes) {
     int count = in.getInt();
-    if (count < 0 || count > in.remaining() / leastBytes) {
+    if (count < 0 || count > in.remaining() / minElementBytes) {
       throw new IllegalArgumentException(
           count + " parts do not fit the " + in.remaining() + " bytes that are left");
     }
@@ -118,12 +118,12 @@ public final class EntryCodec {
   }
 
   /** Writes an enum constant by name, so that adding constants does not change the format. */
-  public static void writeConstant(ByteBuffer out, @Nullable Enum<?> constant) {
+  public static void writeEnum(ByteBuffer out, @Nullable Enum<?> constant) {
     byte[] name = (constant == null ? "" : constant.name()).getBytes(StandardCharsets.UTF_8);
     out.put((byte) name.length).put(name);
   }
 
-  public static <E extends Enum<E>> @Nullable E readConstant(ByteBuffer in, Class<E> type) {
+  public static <E extends Enum<E>> @Nullable E readEnum(ByteBuffer in, Class<E> type) {
     String name = readName(in);
     return name.isEmpty() ? null : Enum.valueOf(type, name);
   }

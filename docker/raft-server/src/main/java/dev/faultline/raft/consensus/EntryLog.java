@@ -58,12 +58,12 @@ public class EntryLog {
    * Returns whether the term at {@code index} is known, which includes the index just before the
    * first entry.
    */
-  public final boolean reaches(long index) {
+  public final boolean hasTermAt(long index) {
     return index >= previousIndex && index <= lastIndex();
   }
 
   public final boolean matches(long index, long term) {
-    return reaches(index) && termAt(index) == term;
+    return hasTermAt(index) && termAt(index) == term;
   }
 
   public void truncateFrom(long index) {

@@ -1,7 +1,7 @@
 package dev.faultline.raft.consensus;
 
 import dev.faultline.raft.consensus.Configuration.Member;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.Entry.Payload;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param refusal the reason for the rejection, or null
  * @param member the affected member; a removal or promotion needs only its node and {@code since}
- * @param outcome the complete membership from this entry onward; empty if rejected or undecided
+ * @param newMembers the complete membership from this entry onward; empty if rejected or undecided
  */
 public record MemberChange(
-    Action action, @Nullable Refusal refusal, Member member, List<Member> outcome) {
+    Action action, @Nullable Refusal refusal, Member member, List<Member> newMembers) {
 
   public enum Action {
     ADD,
@@ -50,82 +50,82 @@ public record MemberChange(
    * The first byte of a serialized change. No text and no format version starts with it, so it
    * distinguishes a change from all other commands.
    */
-  private static final byte MARK = (byte) 0xff;
+  private static final byte TYPE_TAG = (byte) 0xff;
 
   public MemberChange {
-    outcome = List.copyOf(outcome);
+    newMembers = List.copyOf(newMembers);
   }
 
   public MemberChange(Action action, Member member) {
     this(action, null, member, List.of());
   }
 
-  public MemberChange(Action action, NodeId node, long since) {
-    this(action, new Member(node, since, Standing.VOTER, List.of()));
+  public MemberChange(Action action, NodeId node, long addedAtIndex) {
+    this(action, new Member(node, addedAtIndex, MemberType.VOTER, List.of()));
   }
 
-  public MemberChange refused(Refusal why) {
-    return new MemberChange(action, why, member, List.of());
+  public MemberChange refused(Refusal reason) {
+    return new MemberChange(action, reason, member, List.of());
   }
 
   /**
    * Returns the accepted form of this change, to be stored at log index {@code index}. Its outcome
-   * is the result of applying the change to the configuration {@code now}.
+   * is the result of applying the change to the configuration {@code current}.
    */
-  public MemberChange accepted(Configuration now, long index) {
+  public MemberChange accepted(Configuration current, long index) {
     SortedMap<NodeId, Member> members = new TreeMap<>();
-    now.members().forEach(each -> members.put(each.node(), each));
+    current.members().forEach(each -> members.put(each.node(), each));
     NodeId node = member.node();
     List<String> urls = member.peerUrls();
     switch (action) {
-      case ADD -> members.put(node, new Member(node, index, member.standing(), urls));
+      case ADD -> members.put(node, new Member(node, index, member.type(), urls));
       case REMOVE -> members.remove(node);
       case PROMOTE ->
           members.computeIfPresent(
-              node, (unused, m) -> new Member(node, m.since(), Standing.VOTER, m.peerUrls()));
+              node, (unused, m) -> new Member(node, m.since(), MemberType.VOTER, m.peerUrls()));
       case UPDATE ->
           members.computeIfPresent(
-              node, (unused, m) -> new Member(node, m.since(), m.standing(), urls));
+              node, (unused, m) -> new Member(node, m.since(), m.type(), urls));
       case LEAD -> {}
     }
     return new MemberChange(action, null, member, List.copyOf(members.values()));
   }
 
-  public static boolean isIn(byte[] command) {
-    return command.length > 0 && command[0] == MARK;
+  public static boolean isMemberChange(byte[] command) {
+    return command.length > 0 && command[0] == TYPE_TAG;
   }
 
   /** Returns the configuration that {@code entry} introduces, or null if it introduces none. */
-  public static @Nullable Configuration broughtBy(Entry entry) {
+  public static @Nullable Configuration configurationOf(Entry entry) {
     if (!(entry.payload() instanceof Payload.Command(var unused, byte[] command))
-        || !isIn(command)) {
+        || !isMemberChange(command)) {
       return null;
     }
-    List<Member> members = read(command).outcome();
+    List<Member> members = read(command).newMembers();
     return members.isEmpty() ? null : new Configuration(entry.index(), members);
   }
 
   public byte[] toBytes() {
-    List<Member> about = List.of(member);
+    List<Member> affected = List.of(member);
     int sizeBytes =
         Byte.BYTES
             + EntryCodec.sizeBytes(action)
             + EntryCodec.sizeBytes(refusal)
-            + Configuration.sizeBytes(about)
-            + Configuration.sizeBytes(outcome);
-    ByteBuffer out = ByteBuffer.allocate(sizeBytes).put(MARK);
-    EntryCodec.writeConstant(out, action);
-    EntryCodec.writeConstant(out, refusal);
-    Configuration.write(out, about);
-    Configuration.write(out, outcome);
+            + Configuration.sizeBytes(affected)
+            + Configuration.sizeBytes(newMembers);
+    ByteBuffer out = ByteBuffer.allocate(sizeBytes).put(TYPE_TAG);
+    EntryCodec.writeEnum(out, action);
+    EntryCodec.writeEnum(out, refusal);
+    Configuration.write(out, affected);
+    Configuration.write(out, newMembers);
     return out.array();
   }
 
   public static MemberChange read(byte[] command) {
     ByteBuffer in = ByteBuffer.wrap(command, 1, command.length - 1);
     return new MemberChange(
-        Objects.requireNonNull(EntryCodec.readConstant(in, Action.class)),
-        EntryCodec.readConstant(in, Refusal.class),
+        Objects.requireNonNull(EntryCodec.readEnum(in, Action.class)),
+        EntryCodec.readEnum(in, Refusal.class),
         Configuration.read(in).getFirst(),
         Configuration.read(in));
   }

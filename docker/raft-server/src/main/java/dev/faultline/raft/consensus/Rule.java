@@ -14,7 +14,7 @@ public enum Rule {
   /** A vote holds for the whole term, even after a leader is elected (paper, section 5.2). */
   KEEP_VOTE,
   /** A vote is durable before it is sent to another node (paper, figure 2). */
-  PROMISE_WHEN_DURABLE,
+  PERSIST_VOTE_BEFORE_SENDING,
   /**
    * A node votes only for a candidate whose log is at least as up-to-date as its own (section
    * 5.4.1).
@@ -28,7 +28,7 @@ public enum Rule {
    */
   PRE_VOTE,
   /** CheckQuorum: a leader steps down if a majority stops responding (thesis, section 6.2). */
-  STEP_DOWN_UNHEARD,
+  CHECK_QUORUM,
 
   // ---- Raft membership changes (thesis, chapter 4)
 
@@ -36,12 +36,12 @@ public enum Rule {
    * A node does not start an election while others still hear from the leader, and those ignore its
    * vote requests. This prevents disruption by removed servers.
    */
-  HEED_THE_LEADER,
+  LEADER_STICKINESS,
   COUNT_VOTERS_ONLY,
   /** Quorums use a new configuration as soon as its entry is in the log. */
-  COUNT_PRESENT_MEMBERS,
+  USE_LATEST_CONFIGURATION,
   /** A leader changes the membership only after it has committed an entry of its own term. */
-  CHANGE_IN_OWN_TERM,
+  COMMIT_BEFORE_RECONFIGURING,
   /** A node that rejoins with a different disk is treated as a new member. */
   NEW_DISK_IS_NEW_MEMBER,
 
@@ -53,18 +53,18 @@ public enum Rule {
    */
   MATCH_PREVIOUS_ENTRY,
   /** A follower truncates its log only at a conflicting entry, because a request may be stale. */
-  KEEP_WHAT_MATCHES,
+  TRUNCATE_ONLY_ON_CONFLICT,
   /** A follower acknowledges its log only up to the last entry that a request has verified. */
-  ACKNOWLEDGE_WHAT_MATCHES,
+  ACKNOWLEDGE_ONLY_MATCHED,
   /** A follower commits only up to the last entry that a request has verified (paper, figure 2). */
-  COMMIT_WHAT_MATCHES,
+  COMMIT_ONLY_MATCHED,
   /** A follower acknowledges entries only after they are durable. */
   ACKNOWLEDGE_WHEN_WRITTEN,
   /** Completing a write does not mark as durable the entries that have since replaced its own. */
   CLIP_REPLACED_WRITES,
   /** Only entries of the leader's term are committed by counting replicas (paper, figure 8). */
-  COUNT_OWN_TERM_ONLY,
-  APPLY_ONCE_COMMITTED,
+  COMMIT_CURRENT_TERM_ONLY,
+  APPLY_ONLY_COMMITTED,
   /** A follower ignores a snapshot that does not extend beyond its commit index. */
   REFUSE_OLD_SNAPSHOTS,
   /** A log retains the term of the last entry that its snapshot covers (paper, section 7). */
@@ -90,7 +90,7 @@ public enum Rule {
   /** A proposal that was sent to two leaders is applied only once. */
   APPLY_ONCE,
   /** Every node skips the same duplicate entries. */
-  APPLY_ALIKE,
+  DEDUPLICATE_ON_ALL_NODES,
   /** A snapshot records which proposals have been applied. */
   SNAPSHOT_PROPOSALS,
   /**
@@ -105,18 +105,18 @@ public enum Rule {
    * An applied entry completes a client request only if it was proposed by the current incarnation,
    * because every incarnation numbers its proposals from 1.
    */
-  ANSWER_FOR_THIS_LIFE,
+  MATCH_PROPOSAL_INCARNATION,
   /** An applied entry completes a client request only if it was proposed by this node. */
-  ANSWER_FOR_THIS_NODE,
+  MATCH_PROPOSAL_ORIGIN,
   /** A write is synced to disk before it is reported as durable. */
   SYNC_BEFORE_ACKNOWLEDGING,
   /** The directory entry of a new file is synced before the file is relied on. */
-  SYNC_NAMES,
+  SYNC_DIRECTORY,
   STOP_WHEN_THE_DISK_FAILS,
   /** A lease expires through a log entry, not by a node's local clock. */
   EXPIRE_LEASES_THROUGH_THE_LOG,
   /** A client that waited for a lock acquires it only if its lease is still valid. */
-  CHECK_WHO_WAITED,
+  RECHECK_LEASE_AFTER_WAIT,
   KEEP_EVENTS_FOR_SLOW_WATCHERS,
   /** A watch starts at the requested revision, and does not repeat one that it has already seen. */
   RESUME_AFTER_THE_LAST_EVENT,
@@ -124,7 +124,7 @@ public enum Rule {
   KEEP_LOG_FOR_SNAPSHOT,
   /** A store restored from a snapshot does not reuse revisions, including those of deletions. */
   RESTORE_REVISION,
-  REFUSE_DAMAGE,
+  REJECT_CORRUPT_LOG,
 
   // ---- rules for a server's threads and connections, which a stepped node does not have
 
@@ -132,9 +132,9 @@ public enum Rule {
    * A write that arrives while the disk thread is syncing is not reported as durable until the next
    * sync.
    */
-  REPORT_WHAT_WAS_SYNCED,
+  REPORT_ONLY_SYNCED_WRITES,
   /** A buffer that one thread fills and another drains is handed over safely. */
-  HAND_OVER_WRITES,
+  SAFE_BUFFER_HANDOFF,
   /** A broken connection is reestablished. */
   RECONNECT
 }

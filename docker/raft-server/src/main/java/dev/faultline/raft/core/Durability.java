@@ -79,7 +79,7 @@ final class Durability {
     }
   }
 
-  void restarted(Snapshot snapshot, long commitIndex) {
+  void onSnapshotInstalled(Snapshot snapshot, long commitIndex) {
     logChangedFrom(commitIndex + 1);
     dirtyFrom = CLEAN;
     newSnapshot = snapshot;
@@ -106,7 +106,7 @@ final class Durability {
     return persist;
   }
 
-  void persisted(long sequence) {
+  void onPersisted(long sequence) {
     if (sequence > issuedSequence) {
       throw new IllegalStateException(
           "write " + sequence + " is done, but the last one asked for was " + issuedSequence);

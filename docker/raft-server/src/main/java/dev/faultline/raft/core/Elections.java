@@ -11,7 +11,7 @@ import java.util.List;
 final class Elections {
 
   private final Replica replica;
-  private final List<NodeId> supporters = new ArrayList<>();
+  private final List<NodeId> votesGranted = new ArrayList<>();
 
   Elections(Replica replica) {
     this.replica = replica;
@@ -23,17 +23,17 @@ final class Elections {
    */
   void onElectionTimeout() {
     if (!replica.counts(replica.self())) {
-      replica.waitForLeader();
+      replica.resetElectionTimer();
       return;
     }
-    if (!replica.keeps(Rule.PRE_VOTE) || !replica.keeps(Rule.HEED_THE_LEADER)) {
+    if (!replica.keeps(Rule.PRE_VOTE) || !replica.keeps(Rule.LEADER_STICKINESS)) {
       campaign();
       return;
     }
     replica.becomePreCandidate();
-    supporters.clear();
+    votesGranted.clear();
     requestVotes(replica.term() + 1, true);
-    support(replica.self());
+    countVote(replica.self());
   }
 
   /**
@@ -42,7 +42,7 @@ final class Elections {
    */
   private void campaign() {
     replica.becomeCandidate();
-    supporters.clear();
+    votesGranted.clear();
     requestVotes(replica.term(), false);
     countOwnVote();
   }
@@ -66,16 +66,16 @@ final class Elections {
   void countOwnVote() {
     if (replica.role() == Role.CANDIDATE
         && replica.durability.isHardStateDurable()
-        && !supporters.contains(replica.self())) {
-      support(replica.self());
+        && !votesGranted.contains(replica.self())) {
+      countVote(replica.self());
     }
   }
 
-  private void support(NodeId voter) {
-    if (!supporters.contains(voter) || !replica.keeps(Rule.COUNT_VOTES_ONCE)) {
-      supporters.add(voter);
+  private void countVote(NodeId voter) {
+    if (!votesGranted.contains(voter) || !replica.keeps(Rule.COUNT_VOTES_ONCE)) {
+      votesGranted.add(voter);
     }
-    if (supporters.size() < replica.quorum()) {
+    if (votesGranted.size() < replica.quorum()) {
       return;
     }
     if (replica.role() == Role.PRE_CANDIDATE) {
@@ -90,8 +90,9 @@ final class Elections {
    * candidates, which may be servers that are unaware of their removal (thesis, section 4.2.3).
    */
   boolean leaderIsAlive() {
-    return replica.keeps(Rule.HEED_THE_LEADER)
-        && (replica.role() == Role.LEADER || (replica.leader() != null && replica.leaderIsFresh()));
+    return replica.keeps(Rule.LEADER_STICKINESS)
+        && (replica.role() == Role.LEADER
+            || (replica.leader() != null && replica.hasRecentLeaderContact()));
   }
 
   /**
@@ -120,7 +121,7 @@ final class Elections {
       // Granting a vote resets the election timer.
       replica.becomeFollower(replica.term(), null);
       replica.voteFor(from);
-      replica.waitForLeader();
+      replica.resetElectionTimer();
     }
     replica.sendOnceHardStateIsDurable(
         from, new RaftMessage.VoteResponse(replica.term(), granted, false));
@@ -135,14 +136,14 @@ final class Elections {
   }
 
   void onVoteResponse(NodeId from, RaftMessage.VoteResponse response) {
-    boolean awaited =
+    boolean isForCurrentElection =
         response.preVote()
             ? replica.role() == Role.PRE_CANDIDATE && response.term() == replica.term() + 1
             : replica.role() == Role.CANDIDATE
                 && (response.term() == replica.term()
                     || !replica.keeps(Rule.COUNT_VOTES_OF_THIS_TERM));
-    if (awaited && response.granted() && replica.counts(from)) {
-      support(from);
+    if (isForCurrentElection && response.granted() && replica.counts(from)) {
+      countVote(from);
     }
   }
 }

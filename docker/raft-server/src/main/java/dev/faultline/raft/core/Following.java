@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Following {
 
   private final Replica replica;
-  private final EarlyRequests early;
+  private final AppendReorderBuffer reorderBuffer;
 
   /** The term to which the fields below apply. */
   private long term;
@@ -40,11 +40,11 @@ final class Following {
   /** The latest heartbeat round that was answered. Only a commit index update repeats a round. */
   private long answeredRound;
 
-  private boolean answerWanted;
+  private boolean responseDue;
 
   Following(Replica replica) {
     this.replica = replica;
-    this.early = new EarlyRequests(replica.config().maxHeldBytes());
+    this.reorderBuffer = new AppendReorderBuffer(replica.config().maxHeldBytes());
   }
 
   void onAppendRequest(NodeId from, RaftMessage.AppendRequest request) {
@@ -52,17 +52,17 @@ final class Following {
       throw new IllegalStateException(
           "two leaders in term " + replica.term() + ": " + replica.self() + " and " + from);
     }
-    recognise(from, request.round());
+    followLeader(from, request.round());
     if (!follows(request)) {
       if (request.prevLogIndex() > replica.log.lastIndex()) {
-        early.keep(request);
+        reorderBuffer.add(request);
       }
-      refuse(from, request);
+      reject(from, request);
       return;
     }
     accept(request);
     RaftMessage.AppendRequest next;
-    while ((next = early.next(replica.log.lastIndex())) != null) {
+    while ((next = reorderBuffer.poll(replica.log.lastIndex())) != null) {
       if (follows(next)) {
         accept(next);
       }
@@ -75,15 +75,15 @@ final class Following {
     long lastIndex = replica.log.lastIndex();
     verifiedIndex =
         Math.max(
-            verifiedIndex, replica.keeps(Rule.ACKNOWLEDGE_WHAT_MATCHES) ? lastMatching : lastIndex);
+            verifiedIndex, replica.keeps(Rule.ACKNOWLEDGE_ONLY_MATCHED) ? lastMatching : lastIndex);
     replica.commitTo(
         Math.min(
             request.commitIndex(),
-            replica.keeps(Rule.COMMIT_WHAT_MATCHES) ? lastMatching : lastIndex));
+            replica.keeps(Rule.COMMIT_ONLY_MATCHED) ? lastMatching : lastIndex));
     boolean opensRound = request.entries().isEmpty() && request.round() > answeredRound;
-    boolean repeats =
+    boolean isRetransmission =
         !request.entries().isEmpty() && lastMatching <= replica.durability.durableIndex();
-    answerWanted |= opensRound || repeats;
+    responseDue |= opensRound || isRetransmission;
   }
 
   private boolean follows(RaftMessage.AppendRequest request) {
@@ -91,12 +91,12 @@ final class Following {
     long previous = request.prevLogIndex();
     // Compacted entries were committed, so every later leader has them too.
     return previous < log.previousIndex()
-        || (log.reaches(previous)
+        || (log.hasTermAt(previous)
             && (log.termAt(previous) == request.prevLogTerm()
                 || !replica.keeps(Rule.MATCH_PREVIOUS_ENTRY)));
   }
 
-  void leaderStored(NodeId from, long index) {
+  void onLeaderPersisted(NodeId from, long index) {
     if (from.equals(leader) && term == replica.term()) {
       leaderStoredIndex = Math.max(leaderStoredIndex, index);
     }
@@ -106,16 +106,16 @@ final class Following {
    * Records that a snapshot up to {@code index} was installed. Its entries are committed, so they
    * match the leader's log.
    */
-  void restarted(long index) {
+  void onSnapshotInstalled(long index) {
     if (term == replica.term()) {
       verifiedIndex = Math.max(verifiedIndex, index);
     }
   }
 
-  private void recognise(NodeId from, long round) {
+  private void followLeader(NodeId from, long round) {
     replica.becomeFollower(replica.term(), from);
-    replica.leaderHeard();
-    replica.waitForLeader();
+    replica.recordLeaderContact();
+    replica.resetElectionTimer();
     if (term != replica.term()) {
       term = replica.term();
       leader = from;
@@ -124,8 +124,8 @@ final class Following {
       leaderStoredIndex = 0;
       latestRound = 0;
       answeredRound = -1;
-      answerWanted = false;
-      early.clear();
+      responseDue = false;
+      reorderBuffer.clear();
     }
     latestRound = Math.max(latestRound, round);
   }
@@ -134,7 +134,7 @@ final class Following {
    * Rejects a request, with a hint of where the logs may diverge: the first index of the
    * conflicting term.
    */
-  private void refuse(NodeId from, RaftMessage.AppendRequest request) {
+  private void reject(NodeId from, RaftMessage.AppendRequest request) {
     RaftLog log = replica.log;
     long conflictTerm = 0;
     long conflictIndex = log.lastIndex() + 1;
@@ -157,7 +157,8 @@ final class Following {
     boolean changed = false;
     for (Entry entry : entries) {
       if (entry.index() <= log.previousIndex()
-          || (log.matches(entry.index(), entry.term()) && replica.keeps(Rule.KEEP_WHAT_MATCHES))) {
+          || (log.matches(entry.index(), entry.term())
+              && replica.keeps(Rule.TRUNCATE_ONLY_ON_CONFLICT))) {
         continue;
       }
       if (entry.index() <= log.lastIndex()) {
@@ -173,8 +174,8 @@ final class Following {
 
   private void truncateFrom(Entry entry) {
     RaftLog log = replica.log;
-    long settled = Math.max(replica.commitIndex(), verifiedIndex);
-    if (entry.index() <= settled && log.termAt(entry.index()) != entry.term()) {
+    long immutableIndex = Math.max(replica.commitIndex(), verifiedIndex);
+    if (entry.index() <= immutableIndex && log.termAt(entry.index()) != entry.term()) {
       throw new IllegalStateException(
           "entry %d of term %d conflicts with one of term %d that is %s"
               .formatted(
@@ -196,8 +197,8 @@ final class Following {
             ? Math.min(verifiedIndex, replica.durability.durableIndex())
             : verifiedIndex;
     commitWithLeader(to, Math.min(matchIndex, leaderStoredIndex));
-    if (answerWanted || matchIndex > acknowledgedIndex) {
-      answerWanted = false;
+    if (responseDue || matchIndex > acknowledgedIndex) {
+      responseDue = false;
       answeredRound = latestRound;
       acknowledgedIndex = Math.max(acknowledgedIndex, matchIndex);
       replica.send(to, new RaftMessage.AppendResponse(term, true, matchIndex, 0, 0, latestRound));
@@ -208,10 +209,10 @@ final class Following {
    * Commits the entries that are durable on both the leader and this node, if the two form a
    * majority. This saves the clients of this node a round trip to the leader.
    */
-  private void commitWithLeader(NodeId with, long index) {
+  private void commitWithLeader(NodeId leaderId, long index) {
     if (index > replica.commitIndex()
         && replica.quorum() == 2
-        && replica.counts(with)
+        && replica.counts(leaderId)
         && replica.counts(replica.self())
         && replica.mayCommit(index)) {
       replica.commitTo(index);

@@ -2,7 +2,7 @@ package dev.faultline.raft.core;
 
 import dev.faultline.raft.consensus.Configuration;
 import dev.faultline.raft.consensus.Configuration.Member;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.Consensus.Effect;
 import dev.faultline.raft.consensus.Entry;
 import dev.faultline.raft.consensus.Entry.Payload;
@@ -33,15 +33,15 @@ final class Leader {
   private @Nullable Progress removed;
 
   private final ReadRounds reads = new ReadRounds();
-  private long heartbeatNanos;
+  private long nextHeartbeatNanos;
 
   /**
    * The commit index as of the heartbeat before last; the next field holds it as of the last
    * heartbeat. A follower that has reached the older index counts as caught up.
    */
-  private long oldCommitIndex;
+  private long catchUpIndex;
 
-  private long newCommitIndex;
+  private long commitIndexAtLastHeartbeat;
 
   /**
    * The time of the next CheckQuorum test, which is never later than the actual loss of the quorum.
@@ -57,10 +57,10 @@ final class Leader {
     log = replica.log;
     replication = new Replication(replica, this, followers.values());
     members = new Reconfiguration(replica, this);
-    oldCommitIndex = log.lastIndex();
-    newCommitIndex = log.lastIndex();
+    catchUpIndex = log.lastIndex();
+    commitIndexAtLastHeartbeat = log.lastIndex();
     follow(replica.configuration(), log.lastIndex() + 1);
-    heartbeatNanos = replica.nowNanos() + replica.config().heartbeat().toNanos();
+    nextHeartbeatNanos = replica.nowNanos() + replica.config().heartbeat().toNanos();
     quorumCheckNanos = replica.nowNanos() + replica.checkQuorumTimeoutNanos();
     append(new Payload.NoOp());
   }
@@ -85,13 +85,13 @@ final class Leader {
       }
     }
     // Without the removed members, the quorum may have been silent for longer.
-    quorumCheckNanos = Math.min(quorumCheckNanos, quorumEndsNanos());
+    quorumCheckNanos = Math.min(quorumCheckNanos, quorumExpiryNanos());
     members.membersChanged();
   }
 
   /** Returns the time at which the leader loses its quorum unless more responses arrive. */
-  private long quorumEndsNanos() {
-    return reachedByQuorum(progress -> progress.heardNanos, replica.nowNanos())
+  private long quorumExpiryNanos() {
+    return reachedByQuorum(progress -> progress.lastResponseNanos, replica.nowNanos())
         + replica.checkQuorumTimeoutNanos();
   }
 
@@ -113,18 +113,18 @@ final class Leader {
    * removed by another leader. The leader notifies it of its removal, as etcd's peers do. Otherwise
    * its clients would keep waiting for a leader.
    */
-  void heardCandidate(NodeId node) {
+  void onVoteRequestFrom(NodeId node) {
     Configuration now = log.configuration();
     if (now.member(node) == null
         && !followers.containsKey(node)
         && replica.commitIndex() >= now.index()) {
-      var formerly = new Member(node, 0, Standing.LEARNER, List.of());
+      var formerMember = new Member(node, 0, MemberType.LEARNER, List.of());
       followers.put(
-          node, new Progress(formerly, reads.round(), log.lastIndex() + 1, replica.nowNanos()));
+          node, new Progress(formerMember, reads.round(), log.lastIndex() + 1, replica.nowNanos()));
     }
   }
 
-  private boolean hasHeardOfRemoval(Progress progress) {
+  private boolean knowsOfRemoval(Progress progress) {
     Configuration now = log.configuration();
     return now.member(progress.follower) == null && progress.knowsCommitted(now.index());
   }
@@ -150,22 +150,23 @@ final class Leader {
     return entry.index();
   }
 
-  void take(NodeId from, RaftMessage.ToLeader message) {
+  void handle(NodeId from, RaftMessage.ToLeader message) {
     switch (message) {
-      case RaftMessage.AppendResponse response -> answered(from, response);
-      case RaftMessage.ForwardProposal(var unused, var command) -> awaited(from, propose(command));
-      case RaftMessage.ReadIndexRequest(var unused, long token) -> readIndexWanted(from, token);
+      case RaftMessage.AppendResponse response -> onAppendResponse(from, response);
+      case RaftMessage.ForwardProposal(var unused, var command) ->
+          markAwaited(from, propose(command));
+      case RaftMessage.ReadIndexRequest(var unused, long token) -> onReadIndexRequest(from, token);
     }
   }
 
-  private void awaited(NodeId by, long index) {
-    Progress progress = followers.get(by);
+  private void markAwaited(NodeId follower, long index) {
+    Progress progress = followers.get(follower);
     if (progress != null) {
-      progress.await(index);
+      progress.markAwaited(index);
     }
   }
 
-  private void answered(NodeId from, RaftMessage.AppendResponse response) {
+  private void onAppendResponse(NodeId from, RaftMessage.AppendResponse response) {
     @Nullable Progress progress = followers.get(from);
     if (progress == null || response.isToEarlierTerm() || response.round() < progress.firstRound) {
       return;
@@ -173,10 +174,10 @@ final class Leader {
     boolean oneRound = replica.keeps(Rule.CONFIRM_READS_OF_ONE_ROUND);
     progress.ackedRound =
         Math.max(progress.ackedRound, oneRound ? response.round() : reads.round());
-    progress.heardNanos = replica.nowNanos();
-    progress.hasAnswered = true;
+    progress.lastResponseNanos = replica.nowNanos();
+    progress.hasResponded = true;
     if (!response.accepted()) {
-      refused(progress, response);
+      onAppendRejected(progress, response);
       return;
     }
     if (response.matchIndex() > log.lastIndex()) {
@@ -184,22 +185,22 @@ final class Leader {
           "%s acknowledges entry %d of term %d, which ends at %d"
               .formatted(from, response.matchIndex(), replica.term(), log.lastIndex()));
     }
-    progress.accepted(response.matchIndex());
+    progress.onAccepted(response.matchIndex());
   }
 
   /**
    * Handles a rejected append request. A follower that needs compacted entries is sent a snapshot
    * (paper, section 7).
    */
-  private void refused(Progress progress, RaftMessage.AppendResponse refusal) {
+  private void onAppendRejected(Progress progress, RaftMessage.AppendResponse rejection) {
     long firstIndex = log.previousIndex() + 1;
-    long resumeIndex = resumeIndex(refusal);
+    long resumeIndex = resumeIndex(rejection);
     if (resumeIndex < firstIndex && progress.matchIndex + 1 < firstIndex) {
       progress.probe(firstIndex, true); // The next heartbeat probes again.
-      progress.catchesUp = true;
+      progress.isCatchingUp = true;
       replica.emit(new Effect.SendSnapshot(progress.follower));
     } else {
-      progress.refused(refusal.conflictIndex(), resumeIndex);
+      progress.onRejected(rejection.conflictIndex(), resumeIndex);
       progress.skipTo(firstIndex);
     }
   }
@@ -209,17 +210,19 @@ final class Leader {
    * after a snapshot. Under load, that follower would otherwise need one snapshot after another.
    * Any other follower that needs a discarded entry is detected by its next rejection.
    *
-   * @param tooOld the index up to which entries are discarded regardless
+   * @param retentionCutoff the index up to which entries are discarded regardless
    */
-  void compact(long index, long tooOld) {
-    long forgettable = index;
+  void compact(long index, long retentionCutoff) {
+    long compactIndex = index;
     for (Progress progress : followers.values()) {
-      if (progress.catchesUp && progress.matchIndex >= log.previousIndex()) {
-        progress.catchesUp = !hasCaughtUp(progress.follower) && progress.matchIndex >= tooOld;
-        forgettable = progress.catchesUp ? Math.min(forgettable, progress.matchIndex) : forgettable;
+      if (progress.isCatchingUp && progress.matchIndex >= log.previousIndex()) {
+        progress.isCatchingUp =
+            !hasCaughtUp(progress.follower) && progress.matchIndex >= retentionCutoff;
+        compactIndex =
+            progress.isCatchingUp ? Math.min(compactIndex, progress.matchIndex) : compactIndex;
       }
     }
-    log.compact(forgettable);
+    log.compact(compactIndex);
     followers.values().forEach(progress -> progress.skipTo(log.previousIndex() + 1));
   }
 
@@ -228,14 +231,14 @@ final class Leader {
    * time. This is the index after the leader's last entry of the conflicting term if it has one,
    * and otherwise the follower's first index of that term (paper, end of section 5.3).
    */
-  private long resumeIndex(RaftMessage.AppendResponse refusal) {
-    long afterTerm = log.firstIndexOfTermAtLeast(refusal.conflictTerm() + 1);
+  private long resumeIndex(RaftMessage.AppendResponse rejection) {
+    long afterTerm = log.firstIndexOfTermAtLeast(rejection.conflictTerm() + 1);
     boolean hasTerm =
-        refusal.conflictTerm() != 0 && log.termAt(afterTerm - 1) == refusal.conflictTerm();
-    return hasTerm ? Math.max(afterTerm, refusal.conflictIndex()) : refusal.conflictIndex();
+        rejection.conflictTerm() != 0 && log.termAt(afterTerm - 1) == rejection.conflictTerm();
+    return hasTerm ? Math.max(afterTerm, rejection.conflictIndex()) : rejection.conflictIndex();
   }
 
-  void readIndexWanted(NodeId origin, long token) {
+  void onReadIndexRequest(NodeId origin, long token) {
     boolean hasLease =
         !replica.keeps(Rule.COUNT_LEASE_FROM_HEARTBEAT) && replica.nowNanos() < quorumCheckNanos;
     if (hasLease || !replica.keeps(Rule.CONFIRM_READS) || isMajorityWith(origin)) {
@@ -259,10 +262,10 @@ final class Leader {
 
   private void answerRead(NodeId origin, long token, long index) {
     if (origin.equals(replica.self())) {
-      replica.reads().indexKnown(token, index);
+      replica.reads().onReadIndex(token, index);
     } else {
       replica.send(origin, new RaftMessage.ReadIndexResponse(replica.term(), token, index));
-      awaited(origin, index);
+      markAwaited(origin, index);
     }
   }
 
@@ -272,21 +275,22 @@ final class Leader {
    */
   void tick(long nowNanos) {
     if (quorumCheckNanos <= nowNanos) {
-      quorumCheckNanos = quorumEndsNanos();
+      quorumCheckNanos = quorumExpiryNanos();
     }
     if (quorumCheckNanos <= nowNanos) {
       replica.becomeFollower(replica.term(), null);
-    } else if (heartbeatNanos <= nowNanos) {
-      heartbeatNanos = nowNanos + replica.config().heartbeat().toNanos();
-      followers.values().removeIf(progress -> hasHeardOfRemoval(progress));
-      oldCommitIndex = newCommitIndex;
-      newCommitIndex = replica.commitIndex();
+    } else if (nextHeartbeatNanos <= nowNanos) {
+      nextHeartbeatNanos = nowNanos + replica.config().heartbeat().toNanos();
+      followers.values().removeIf(progress -> knowsOfRemoval(progress));
+      catchUpIndex = commitIndexAtLastHeartbeat;
+      commitIndexAtLastHeartbeat = replica.commitIndex();
       beginRound(replica.config().heartbeatsHaveEntries());
     }
   }
 
   long nextDeadlineNanos() {
-    return Math.min(replication.nextDeadlineNanos(), Math.min(heartbeatNanos, quorumCheckNanos));
+    return Math.min(
+        replication.nextDeadlineNanos(), Math.min(nextHeartbeatNanos, quorumCheckNanos));
   }
 
   /**
@@ -295,7 +299,7 @@ final class Leader {
    * section 5.3: a leader retries until all followers have stored all entries).
    */
   private void beginRound(boolean withEntries) {
-    reads.begin(replication.readIndex(), mayRead());
+    reads.beginRound(replication.readIndex(), mayRead());
     for (Progress progress : followers.values()) {
       long from = progress.matchIndex + 1;
       if (withEntries && !progress.probing && log.has(from)) {
@@ -323,16 +327,16 @@ final class Leader {
     advanceCommit();
     notifyRemovedMember();
     members.finishStep();
-    if (replica.leading() == null) {
+    if (replica.leaderState() == null) {
       return; // Leadership was transferred.
     }
     confirmReads();
     replication.sendEntries();
-    if (reads.wantsRound() && mayRead()) {
+    if (reads.needsRound() && mayRead()) {
       beginRound(false);
       confirmReads();
     }
-    replication.sendNews();
+    replication.sendCommitUpdates();
   }
 
   /**
@@ -357,7 +361,7 @@ final class Leader {
     }
   }
 
-  private long reachedByQuorum(ToLongFunction<Progress> value, long own) {
+  private long reachedByQuorum(ToLongFunction<Progress> value, long leaderValue) {
     long[] values = new long[followers.size() + 1];
     int i = 0;
     for (Progress progress : followers.values()) {
@@ -365,7 +369,7 @@ final class Leader {
         values[i++] = value.applyAsLong(progress);
       }
     }
-    values[i++] = own;
+    values[i++] = leaderValue;
     Arrays.sort(values, 0, i);
     int quorum = replica.quorum();
     return i < quorum ? Long.MIN_VALUE : values[i - quorum];
@@ -375,26 +379,26 @@ final class Leader {
 
   boolean isRecentlyActive(NodeId node) {
     Progress progress = followers.get(node);
-    long silenceNanos = replica.config().electionTimeout().toNanos();
+    long timeoutNanos = replica.config().electionTimeout().toNanos();
     return node.equals(replica.self())
         || (progress != null
-            && (progress.hasAnswered || !replica.keeps(Rule.CHANGE_IN_OWN_TERM))
-            && replica.nowNanos() - progress.heardNanos < silenceNanos);
+            && (progress.hasResponded || !replica.keeps(Rule.COMMIT_BEFORE_RECONFIGURING))
+            && replica.nowNanos() - progress.lastResponseNanos < timeoutNanos);
   }
 
   boolean hasCaughtUp(NodeId node) {
-    return has(node, oldCommitIndex);
+    return hasReplicated(node, catchUpIndex);
   }
 
   /**
    * Returns whether a learner may be promoted to voter: it has caught up or, as in etcd, has 90% of
    * the log. Under heavy load it might never catch up completely.
    */
-  boolean mayVote(NodeId node) {
-    return has(node, Math.min(oldCommitIndex, log.lastIndex() - log.lastIndex() / 10));
+  boolean isPromotable(NodeId node) {
+    return hasReplicated(node, Math.min(catchUpIndex, log.lastIndex() - log.lastIndex() / 10));
   }
 
-  private boolean has(NodeId node, long index) {
+  private boolean hasReplicated(NodeId node, long index) {
     Progress progress = followers.get(node);
     return progress != null && progress.matchIndex >= Math.max(1, index);
   }
@@ -407,7 +411,7 @@ final class Leader {
   /**
    * Returns the responsive voter with the highest match index, or null if no voter is responsive.
    */
-  @Nullable NodeId mostAdvanced() {
+  @Nullable NodeId mostUpToDateVoter() {
     return followers.values().stream()
         .filter(progress -> progress.counts && isRecentlyActive(progress.follower))
         .max(Comparator.comparingLong(progress -> progress.matchIndex))
@@ -416,8 +420,8 @@ final class Leader {
   }
 
   /** Starts a leadership transfer to the most up-to-date responsive voter, if there is one. */
-  void handOver() {
-    members.beginTransferTo(mostAdvanced());
+  void beginLeadershipTransfer() {
+    members.beginTransferTo(mostUpToDateVoter());
   }
 
   /** Steps down and tells {@code successor} to start an election immediately. */
@@ -433,7 +437,7 @@ final class Leader {
    */
   void send(Progress progress, long lastIndex) {
     replica.send(progress.follower, request(progress.nextIndex, lastIndex));
-    progress.sent(lastIndex, replica.commitIndex());
+    progress.onSent(lastIndex, replica.commitIndex());
   }
 
   private RaftMessage request(long from, long to) {

@@ -39,7 +39,7 @@ final class Progress {
   boolean counts;
 
   /** Whether the follower was sent a snapshot and has not caught up since. */
-  boolean catchesUp;
+  boolean isCatchingUp;
 
   long matchIndex;
 
@@ -56,14 +56,14 @@ final class Progress {
   private int window = Integer.MAX_VALUE;
 
   /** The time of the last response, or of this object's creation if there has been none. */
-  long heardNanos;
+  long lastResponseNanos;
 
-  boolean hasAnswered;
+  boolean hasResponded;
   long ackedRound;
   private long sentCommitIndex;
 
   /** The last index to send immediately. Later entries may be delayed for batching. */
-  private long wantedIndex;
+  private long urgentIndex;
 
   /** The highest index that the follower's clients are waiting for. */
   private long awaitedIndex;
@@ -76,15 +76,15 @@ final class Progress {
     this.since = member.since();
     this.firstRound = firstRound;
     this.nextIndex = nextIndex;
-    wantedIndex = nextIndex;
-    heardNanos = nowNanos;
+    urgentIndex = nextIndex;
+    lastResponseNanos = nowNanos;
   }
 
   boolean maySendEntries(int maxInflight) {
     return probing ? !probeInFlight : inflight.size() < Math.min(window, maxInflight);
   }
 
-  void sent(long lastIndex, long commitIndex) {
+  void onSent(long lastIndex, long commitIndex) {
     sentCommitIndex = Math.max(sentCommitIndex, Math.min(commitIndex, lastIndex));
     if (probing) {
       probeInFlight = true;
@@ -94,27 +94,27 @@ final class Progress {
     }
   }
 
-  void want(long index) {
-    wantedIndex = Math.max(wantedIndex, index);
+  void markUrgent(long index) {
+    urgentIndex = Math.max(urgentIndex, index);
   }
 
   /** Records that the follower's clients are waiting for it to apply {@code index}. */
-  void await(long index) {
-    want(index);
+  void markAwaited(long index) {
+    markUrgent(index);
     awaitedIndex = Math.max(awaitedIndex, index);
   }
 
   /** Returns whether the next entry should be sent immediately. */
-  boolean isWanting() {
-    return nextIndex <= wantedIndex;
+  boolean hasUrgentEntries() {
+    return nextIndex <= urgentIndex;
   }
 
   /**
    * Returns whether all entries up to {@code index} have been sent, or will be as soon as flow
    * control allows.
    */
-  boolean gets(long index) {
-    return Math.max(nextIndex - 1, wantedIndex) >= index;
+  boolean isSentOrScheduled(long index) {
+    return Math.max(nextIndex - 1, urgentIndex) >= index;
   }
 
   /**
@@ -125,7 +125,7 @@ final class Progress {
     return awaitedIndex > Math.max(sentStoredIndex, sentCommitIndex);
   }
 
-  boolean awaitsStored(long durableIndex) {
+  boolean needsStoredUpdate(long durableIndex) {
     return awaitsCommit() && !probing && durableIndex > Math.max(sentStoredIndex, sentCommitIndex);
   }
 
@@ -137,7 +137,7 @@ final class Progress {
     return matchIndex >= index && sentCommitIndex >= index;
   }
 
-  boolean hasCommitNews(long commitIndex) {
+  boolean needsCommitUpdate(long commitIndex) {
     return !probing && Math.min(commitIndex, nextIndex - 1) > sentCommitIndex;
   }
 
@@ -145,7 +145,7 @@ final class Progress {
    * Handles a successful response. Responses may be stale or duplicated, so the match index never
    * decreases.
    */
-  void accepted(long durableMatchIndex) {
+  void onAccepted(long durableMatchIndex) {
     if (durableMatchIndex > matchIndex && window < Integer.MAX_VALUE) {
       window++;
     }
@@ -165,7 +165,7 @@ final class Progress {
    * Handles a rejection by moving the next index back and probing. A rejection that would not move
    * it back is stale and is ignored.
    */
-  void refused(long conflictIndex, long resumeIndex) {
+  void onRejected(long conflictIndex, long resumeIndex) {
     if (conflictIndex >= nextIndex || nextIndex == matchIndex + 1) {
       return;
     }

@@ -33,7 +33,7 @@ final class RaftCore implements Consensus, LeaderRoute {
   private final ProposalTable proposals;
   private final ReadTable reads;
   private final Elections elections;
-  private final Following following;
+  private final Following follower;
 
   RaftCore(
       NodeId self,
@@ -48,36 +48,36 @@ final class RaftCore implements Consensus, LeaderRoute {
     proposals = replica.proposals();
     reads = replica.reads();
     elections = new Elections(replica);
-    following = new Following(replica);
-    replica.begin(nowNanos, entropy);
-    replica.waitForLeader();
+    follower = new Following(replica);
+    replica.beginStep(nowNanos, entropy);
+    replica.resetElectionTimer();
     replica.announceRole();
   }
 
   @Override
   public List<Effect> step(List<Input> inputs, long nowNanos, long entropy) {
-    replica.begin(nowNanos, entropy);
+    replica.beginStep(nowNanos, entropy);
     for (Input input : inputs) {
-      take(input, nowNanos);
+      handle(input, nowNanos);
     }
     finishStep();
     return replica.effects();
   }
 
-  private void take(Input input, long nowNanos) {
+  private void handle(Input input, long nowNanos) {
     switch (input) {
       case Input.Tick() -> tick(nowNanos);
       case Input.Receive(NodeId from, Message message) -> receive(from, (RaftMessage) message);
       case Input.Propose propose -> proposals.propose(propose.sequence(), propose.command());
       case Input.Read(long token) -> reads.read(token);
-      case Input.Persisted(long sequence) -> replica.persisted(sequence);
-      case Input.Compact(long index, long tooOld) ->
-          compact(Math.min(index, replica.appliedIndex()), tooOld);
+      case Input.Persisted(long sequence) -> replica.onPersisted(sequence);
+      case Input.Compact(long index, long retentionCutoff) ->
+          compact(Math.min(index, replica.appliedIndex()), retentionCutoff);
       case Input.SnapshotReceived(Snapshot snapshot) -> restart(snapshot);
       case Input.TransferLeadership() -> {
-        Leader leading = replica.leading();
-        if (leading != null) {
-          leading.handOver();
+        Leader leaderState = replica.leaderState();
+        if (leaderState != null) {
+          leaderState.beginLeadershipTransfer();
         }
       }
     }
@@ -86,18 +86,18 @@ final class RaftCore implements Consensus, LeaderRoute {
   private void tick(long nowNanos) {
     proposals.tick();
     reads.tick();
-    Leader leading = replica.leading();
-    if (leading != null) {
-      leading.tick(nowNanos);
+    Leader leaderState = replica.leaderState();
+    if (leaderState != null) {
+      leaderState.tick(nowNanos);
     } else if (replica.electionDeadlineNanos() <= nowNanos) {
       elections.onElectionTimeout();
     }
   }
 
   private void receive(NodeId from, RaftMessage message) {
-    Leader leader = replica.leading();
+    Leader leader = replica.leaderState();
     if (leader != null && message instanceof RaftMessage.VoteRequest) {
-      leader.heardCandidate(from);
+      leader.onVoteRequestFrom(from);
     }
     if (message instanceof RaftMessage.VoteRequest request
         && !request.preVote()
@@ -108,16 +108,16 @@ final class RaftCore implements Consensus, LeaderRoute {
       // A node that sees a higher term becomes a follower in it (paper, section 5.1).
       replica.becomeFollower(message.term(), null);
     } else if (message.term() < replica.term()) {
-      answerLaggard(from, message);
+      onStaleTermMessage(from, message);
       return;
     }
     switch (message) {
       case RaftMessage.VoteRequest request -> elections.onVoteRequest(from, request);
       case RaftMessage.VoteResponse response -> elections.onVoteResponse(from, response);
-      case RaftMessage.AppendRequest request -> following.onAppendRequest(from, request);
+      case RaftMessage.AppendRequest request -> follower.onAppendRequest(from, request);
       case RaftMessage.ReadIndexResponse(var unused, long token, long index) ->
-          reads.indexKnown(token, replica.keeps(Rule.APPLY_BEFORE_READS) ? index : 0);
-      case RaftMessage.Stored(var unused, long index) -> following.leaderStored(from, index);
+          reads.onReadIndex(token, replica.keeps(Rule.APPLY_BEFORE_READS) ? index : 0);
+      case RaftMessage.Stored(var unused, long index) -> follower.onLeaderPersisted(from, index);
       case RaftMessage.MadeWay(var unused, NodeId successor) -> {
         if (from.equals(replica.leader())) {
           replica.becomeFollower(replica.term(), null);
@@ -127,9 +127,9 @@ final class RaftCore implements Consensus, LeaderRoute {
         }
       }
       case RaftMessage.ToLeader toLeader -> {
-        Leader leading = replica.leading();
-        if (leading != null) { // Otherwise the sender retries.
-          leading.take(from, toLeader);
+        Leader leaderState = replica.leaderState();
+        if (leaderState != null) { // Otherwise the sender retries.
+          leaderState.handle(from, toLeader);
         }
       }
     }
@@ -152,7 +152,7 @@ final class RaftCore implements Consensus, LeaderRoute {
    * the current term, which it might otherwise never learn. A vote from an earlier term belongs to
    * an election that is over.
    */
-  private void answerLaggard(NodeId from, RaftMessage message) {
+  private void onStaleTermMessage(NodeId from, RaftMessage message) {
     long term = replica.term();
     switch (message) {
       case RaftMessage.AppendRequest request ->
@@ -174,12 +174,12 @@ final class RaftCore implements Consensus, LeaderRoute {
     return replica.snapshot(log, contents);
   }
 
-  private void compact(long index, long tooOld) {
-    Leader leading = replica.leading();
-    if (leading == null) {
+  private void compact(long index, long retentionCutoff) {
+    Leader leaderState = replica.leaderState();
+    if (leaderState == null) {
       log.compact(index);
     } else {
-      leading.compact(index, tooOld);
+      leaderState.compact(index, retentionCutoff);
     }
   }
 
@@ -205,17 +205,17 @@ final class RaftCore implements Consensus, LeaderRoute {
     if (replica.role() != Role.FOLLOWER && replica.configuration().index() != before.index()) {
       replica.becomeFollower(replica.term(), null); // Its votes may be from former voters.
     }
-    following.restarted(snapshot.index());
-    replica.applied(snapshot);
+    follower.onSnapshotInstalled(snapshot.index());
+    replica.onSnapshotInstalled(snapshot);
   }
 
   // ---- forwarding to the leader
 
   @Override
   public long propose(NodeId leader, Payload.Command command) {
-    Leader leading = replica.leading();
-    if (leading != null) {
-      return leading.propose(command);
+    Leader leaderState = replica.leaderState();
+    if (leaderState != null) {
+      return leaderState.propose(command);
     }
     replica.send(leader, new RaftMessage.ForwardProposal(replica.term(), command));
     return 0;
@@ -223,29 +223,29 @@ final class RaftCore implements Consensus, LeaderRoute {
 
   @Override
   public void requestReadIndex(NodeId leader, long token) {
-    Leader leading = replica.leading();
-    if (leading != null) {
-      leading.readIndexWanted(leader, token);
+    Leader leaderState = replica.leaderState();
+    if (leaderState != null) {
+      leaderState.onReadIndexRequest(leader, token);
     } else if (replica.keeps(Rule.READ_INDEX_FROM_LEADER)) {
       replica.send(leader, new RaftMessage.ReadIndexRequest(replica.term(), token));
     } else {
-      reads.indexKnown(token, replica.commitIndex());
+      reads.onReadIndex(token, replica.commitIndex());
     }
   }
 
   private void finishStep() {
     elections.countOwnVote();
-    proposals.route(this);
-    reads.route(this);
-    Leader leading = replica.leading();
-    if (leading != null) {
-      leading.finishStep();
+    proposals.sendPending(this);
+    reads.sendPending(this);
+    Leader leaderState = replica.leaderState();
+    if (leaderState != null) {
+      leaderState.finishStep();
     }
-    following.acknowledge();
+    follower.acknowledge();
     replica.announceRole();
     replica.flushToDisk();
-    boolean onceCommitted = replica.keeps(Rule.APPLY_ONCE_COMMITTED);
-    replica.apply(log, onceCommitted ? replica.commitIndex() : log.lastIndex());
+    boolean onlyCommitted = replica.keeps(Rule.APPLY_ONLY_COMMITTED);
+    replica.apply(log, onlyCommitted ? replica.commitIndex() : log.lastIndex());
   }
 
   @Override
@@ -258,9 +258,9 @@ final class RaftCore implements Consensus, LeaderRoute {
     if (replica.appliedIndex() < replica.commitIndex()) {
       return replica.nowNanos();
     }
-    Leader leading = replica.leading();
+    Leader leaderState = replica.leaderState();
     long roleNanos =
-        leading == null ? replica.electionDeadlineNanos() : leading.nextDeadlineNanos();
+        leaderState == null ? replica.electionDeadlineNanos() : leaderState.nextDeadlineNanos();
     return Math.min(roleNanos, Math.min(proposals.nextDeadlineNanos(), reads.nextDeadlineNanos()));
   }
 }

@@ -48,9 +48,9 @@ final class RaftLog extends EntryLog {
               .formatted(entry.index(), entry.term(), lastIndex(), lastTerm()));
     }
     entries.add(entry);
-    Configuration brought = MemberChange.broughtBy(entry);
-    if (brought != null && brought.index() > configuration().index()) {
-      configurations.add(brought);
+    Configuration newConfiguration = MemberChange.configurationOf(entry);
+    if (newConfiguration != null && newConfiguration.index() > configuration().index()) {
+      configurations.add(newConfiguration);
     }
   }
 

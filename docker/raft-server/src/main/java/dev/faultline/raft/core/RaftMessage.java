@@ -103,7 +103,7 @@ public sealed interface RaftMessage extends Message {
   byte MADE_WAY = 23;
 
   /** A token that no read uses. */
-  long NO_READ = 0;
+  long RESERVED_READ_TOKEN = 0;
 
   @Override
   default int sizeBytes() {
@@ -149,7 +149,7 @@ public sealed interface RaftMessage extends Message {
       case ReadIndexResponse(long term, long token, long index) ->
           out.put(READ_INDEX_RESPONSE).putLong(term).putLong(token).putLong(index);
       case Stored(long term, long index) ->
-          out.put(READ_INDEX_RESPONSE).putLong(term).putLong(NO_READ).putLong(index);
+          out.put(READ_INDEX_RESPONSE).putLong(term).putLong(RESERVED_READ_TOKEN).putLong(index);
       case MadeWay(long term, NodeId successor) ->
           EntryCodec.writeNode(out.put(MADE_WAY).putLong(term), successor);
     }
@@ -177,7 +177,7 @@ public sealed interface RaftMessage extends Message {
       case READ_INDEX_RESPONSE -> {
         long token = in.getLong();
         long index = in.getLong();
-        yield token == NO_READ
+        yield token == RESERVED_READ_TOKEN
             ? new Stored(term, index)
             : new ReadIndexResponse(term, token, index);
       }

@@ -2,7 +2,7 @@ package dev.faultline.raft.core;
 
 import dev.faultline.raft.consensus.Configuration;
 import dev.faultline.raft.consensus.Configuration.Member;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.Entry.Payload;
 import dev.faultline.raft.consensus.Entry.ProposalId;
 import dev.faultline.raft.consensus.MemberChange;
@@ -36,7 +36,7 @@ final class Reconfiguration {
 
   private final Replica replica;
   private final Leader leader;
-  private final Deque<Payload.Command> waiting = new ArrayDeque<>();
+  private final Deque<Payload.Command> pendingChanges = new ArrayDeque<>();
 
   /** The members that are promoted automatically once they have caught up. */
   private List<Member> joining = List.of();
@@ -58,12 +58,12 @@ final class Reconfiguration {
   }
 
   void membersChanged() {
-    joining = members(Standing.JOINING);
+    joining = members(MemberType.JOINING);
   }
 
-  private List<Member> members(Standing standing) {
+  private List<Member> members(MemberType type) {
     return replica.configuration().members().stream()
-        .filter(member -> member.standing() == standing)
+        .filter(member -> member.type() == type)
         .toList();
   }
 
@@ -73,17 +73,17 @@ final class Reconfiguration {
    * successor can catch up; their senders retry with the new leader.
    */
   boolean defers(Payload.Command command) {
-    boolean change = MemberChange.isIn(command.command());
+    boolean change = MemberChange.isMemberChange(command.command());
     if (change) {
-      waiting.add(command);
+      pendingChanges.add(command);
     }
     return change || successor != null;
   }
 
   void finishStep() {
-    while (successor == null && !waiting.isEmpty() && mayChange()) {
-      Payload.Command next = waiting.remove();
-      if (replica.isOver(next.id())) {
+    while (successor == null && !pendingChanges.isEmpty() && mayChange()) {
+      Payload.Command next = pendingChanges.remove();
+      if (replica.isFinished(next.id())) {
         continue; // Skip a duplicate request.
       }
       MemberChange change = MemberChange.read(next.command());
@@ -99,7 +99,7 @@ final class Reconfiguration {
       return;
     }
     for (Member member : joining) {
-      if (leader.mayVote(member.node()) && mayChange()) {
+      if (leader.isPromotable(member.node()) && mayChange()) {
         var internalId = new ProposalId(replica.self(), 0, 0, 0);
         append(internalId, new MemberChange(Action.PROMOTE, member));
       }
@@ -116,7 +116,7 @@ final class Reconfiguration {
   private boolean mayChange() {
     return replica.configuration().index() <= replica.appliedIndex()
         && ((leader.hasCommittedInTerm() && decidedIndex <= replica.appliedIndex())
-            || !replica.keeps(Rule.CHANGE_IN_OWN_TERM));
+            || !replica.keeps(Rule.COMMIT_BEFORE_RECONFIGURING));
   }
 
   /**
@@ -132,7 +132,7 @@ final class Reconfiguration {
     boolean isLeader = node.equals(replica.self());
     return switch (change.action()) {
       case ADD, PROMOTE, UPDATE -> null;
-      case REMOVE -> isLeader ? leader.mostAdvanced() : null;
+      case REMOVE -> isLeader ? leader.mostUpToDateVoter() : null;
       case LEAD -> !isLeader && replica.counts(node) && leader.isRecentlyActive(node) ? node : null;
     };
   }
@@ -143,8 +143,8 @@ final class Reconfiguration {
 
   private MemberChange decide(MemberChange change) {
     Configuration current = replica.configuration();
-    boolean replaces = change.action() == Action.ADD || change.action() == Action.REMOVE;
-    if (replaces
+    boolean isAddOrRemove = change.action() == Action.ADD || change.action() == Action.REMOVE;
+    if (isAddOrRemove
         && current.member(change.member().node()) != null
         && !replica.keeps(Rule.NEW_DISK_IS_NEW_MEMBER)) {
       return new MemberChange(
@@ -159,15 +159,16 @@ final class Reconfiguration {
         : change.refused(refusal);
   }
 
-  private @Nullable Refusal refusalToAdd(Member wanted, Configuration current) {
-    if (current.member(wanted.node()) != null) {
+  private @Nullable Refusal refusalToAdd(Member newMember, Configuration current) {
+    if (current.member(newMember.node()) != null) {
       return Refusal.EXISTS;
     }
-    if (replica.config().addsOnlyToAll()
+    if (replica.config().strictReconfigCheck()
         && !current.voters().stream().allMatch(leader::isRecentlyActive)) {
       return Refusal.UNHEALTHY;
     }
-    return wanted.standing() == Standing.LEARNER && members(Standing.LEARNER).size() >= MAX_LEARNERS
+    return newMember.type() == MemberType.LEARNER
+            && members(MemberType.LEARNER).size() >= MAX_LEARNERS
         ? Refusal.TOO_MANY_LEARNERS
         : null;
   }
@@ -177,19 +178,20 @@ final class Reconfiguration {
     if (member == null || member.since() != change.member().since()) {
       return Refusal.NOT_FOUND;
     }
-    boolean isVoter = member.standing() == Standing.VOTER;
+    boolean isVoter = member.type() == MemberType.VOTER;
     boolean isLeader = member.node().equals(replica.self());
-    boolean mayVote = isLeader || leader.mayVote(member.node());
+    boolean isPromotable = isLeader || leader.isPromotable(member.node());
     return switch (change.action()) {
-      case PROMOTE -> isVoter ? Refusal.NO_LEARNER : unless(mayVote, Refusal.NOT_CAUGHT_UP);
+      case PROMOTE ->
+          isVoter ? Refusal.NO_LEARNER : refuseUnless(isPromotable, Refusal.NOT_CAUGHT_UP);
       case REMOVE -> isVoter ? refusalToRemove(member.node(), current) : null;
-      case LEAD -> isVoter ? unless(isLeader, Refusal.UNHEALTHY) : Refusal.NO_VOTER;
+      case LEAD -> isVoter ? refuseUnless(isLeader, Refusal.UNHEALTHY) : Refusal.NO_VOTER;
       case ADD, UPDATE -> null;
     };
   }
 
-  private static @Nullable Refusal unless(boolean fulfilled, Refusal refusal) {
-    return fulfilled ? null : refusal;
+  private static @Nullable Refusal refuseUnless(boolean condition, Refusal refusal) {
+    return condition ? null : refusal;
   }
 
   /**
@@ -201,6 +203,6 @@ final class Reconfiguration {
     long active = rest.stream().filter(leader::isRecentlyActive).count();
     return rest.isEmpty()
         ? Refusal.LAST_VOTER
-        : unless(active > rest.size() / 2, Refusal.UNHEALTHY);
+        : refuseUnless(active > rest.size() / 2, Refusal.UNHEALTHY);
   }
 }

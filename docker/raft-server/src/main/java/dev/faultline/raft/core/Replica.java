@@ -25,14 +25,14 @@ final class Replica extends Participant {
 
   private static final long FOREVER_NANOS = Duration.ofDays(36_500).toNanos();
 
-  private record Held(long sequence, NodeId to, RaftMessage message) {}
+  private record PendingMessage(long sequence, NodeId to, RaftMessage message) {}
 
   final RaftLog log;
   final Durability durability;
-  private final Deque<Held> held = new ArrayDeque<>();
+  private final Deque<PendingMessage> held = new ArrayDeque<>();
   private HardState hardState;
   private long commitIndex;
-  private @Nullable Leader leading;
+  private @Nullable Leader leaderState;
 
   Replica(
       NodeId self,
@@ -40,7 +40,7 @@ final class Replica extends Participant {
       ProtocolConfig config,
       NodePolicy policy,
       BootState boot) {
-    super(self, firstMembers(configuration, policy, boot), config, policy, boot, true);
+    super(self, initialConfiguration(configuration, policy, boot), config, policy, boot, true);
     Snapshot snapshot = boot.snapshot();
     commitIndex = snapshot == null ? 0 : snapshot.index();
     log =
@@ -84,9 +84,9 @@ final class Replica extends Participant {
    * Returns the initial configuration. A node that joins an existing cluster must not trust its
    * configured member list, so it starts with none.
    */
-  private static Configuration firstMembers(
+  private static Configuration initialConfiguration(
       Configuration configured, NodePolicy policy, BootState boot) {
-    return boot.isNewcomer() && policy.keeps(Rule.NEW_DISK_IS_NEW_MEMBER)
+    return boot.joinedExistingCluster() && policy.keeps(Rule.NEW_DISK_IS_NEW_MEMBER)
         ? Configuration.UNKNOWN
         : configured;
   }
@@ -106,25 +106,25 @@ final class Replica extends Participant {
     return log.configurationAt(appliedIndex());
   }
 
-  private Configuration counting() {
-    return keeps(Rule.COUNT_PRESENT_MEMBERS) ? configuration() : super.configuration();
+  private Configuration quorumConfiguration() {
+    return keeps(Rule.USE_LATEST_CONFIGURATION) ? configuration() : super.configuration();
   }
 
   /** Returns whether {@code node} counts toward quorums, in elections and for commitment. */
   boolean counts(NodeId node) {
-    Configuration members = counting();
+    Configuration members = quorumConfiguration();
     return members.voters().contains(node)
         || (!keeps(Rule.COUNT_VOTERS_ONLY) && members.member(node) != null);
   }
 
   int quorum() {
     return keeps(Rule.REQUIRE_MAJORITY)
-        ? counting().quorum()
-        : Math.max(1, counting().voters().size() / 2);
+        ? quorumConfiguration().quorum()
+        : Math.max(1, quorumConfiguration().voters().size() / 2);
   }
 
   long checkQuorumTimeoutNanos() {
-    return keeps(Rule.STEP_DOWN_UNHEARD) ? config().electionTimeout().toNanos() : FOREVER_NANOS;
+    return keeps(Rule.CHECK_QUORUM) ? config().electionTimeout().toNanos() : FOREVER_NANOS;
   }
 
   // ---- term, vote and role
@@ -169,20 +169,20 @@ final class Replica extends Participant {
     durability.hardStateChanged();
   }
 
-  @Nullable Leader leading() {
-    return leading;
+  @Nullable Leader leaderState() {
+    return leaderState;
   }
 
   void becomeFollower(long term, @Nullable NodeId leader) {
-    boolean led = leading != null;
-    boolean beginsToWait = term > term() || role() != Role.FOLLOWER;
+    boolean wasLeader = leaderState != null;
+    boolean resetsElectionTimer = term > term() || role() != Role.FOLLOWER;
     adoptTerm(term);
-    leading = null;
+    leaderState = null;
     changeRole(Role.FOLLOWER, leader);
-    if (beginsToWait) {
-      waitForLeader();
+    if (resetsElectionTimer) {
+      resetElectionTimer();
     }
-    if (led && !keeps(Rule.AWAIT_LOGGED_PROPOSALS)) {
+    if (wasLeader && !keeps(Rule.AWAIT_LOGGED_PROPOSALS)) {
       proposals().failLogged();
     }
   }
@@ -190,19 +190,19 @@ final class Replica extends Participant {
   /** Enters the PreVote phase, without changing the term (thesis, section 9.6). */
   void becomePreCandidate() {
     changeRole(Role.PRE_CANDIDATE, null);
-    waitForLeader();
+    resetElectionTimer();
   }
 
   void becomeCandidate() {
     adoptTerm(term() + 1);
     voteFor(self());
     changeRole(Role.CANDIDATE, null);
-    waitForLeader();
+    resetElectionTimer();
   }
 
   void becomeLeader() {
     changeRole(Role.LEADER, self());
-    leading = new Leader(this);
+    leaderState = new Leader(this);
   }
 
   // ---- commitment
@@ -224,11 +224,11 @@ final class Replica extends Participant {
    * requires it to be from the current term (paper, figure 8).
    */
   boolean mayCommit(long index) {
-    return log.termAt(index) == term() || !keeps(Rule.COUNT_OWN_TERM_ONLY);
+    return log.termAt(index) == term() || !keeps(Rule.COMMIT_CURRENT_TERM_ONLY);
   }
 
   void restart(Snapshot snapshot) {
-    durability.restarted(snapshot, commitIndex);
+    durability.onSnapshotInstalled(snapshot, commitIndex);
     log.restart(snapshot.index(), termBefore(snapshot), membersOf(snapshot));
     commitIndex = snapshot.index();
   }
@@ -241,10 +241,10 @@ final class Replica extends Participant {
 
   void sendOnceHardStateIsDurable(NodeId to, RaftMessage message) {
     long sequence = durability.hardStateSequence();
-    if (durability.isPersisted(sequence) || !keeps(Rule.PROMISE_WHEN_DURABLE)) {
+    if (durability.isPersisted(sequence) || !keeps(Rule.PERSIST_VOTE_BEFORE_SENDING)) {
       send(to, message);
     } else {
-      held.addLast(new Held(sequence, to, message));
+      held.addLast(new PendingMessage(sequence, to, message));
     }
   }
 
@@ -252,13 +252,13 @@ final class Replica extends Participant {
    * Records a completed write and sends the messages that were waiting for it, unless they are
    * obsolete.
    */
-  void persisted(long sequence) {
-    durability.persisted(sequence);
+  void onPersisted(long sequence) {
+    durability.onPersisted(sequence);
     while (!held.isEmpty() && durability.isPersisted(held.getFirst().sequence())) {
-      Held next = held.removeFirst();
-      boolean stillStands =
+      PendingMessage next = held.removeFirst();
+      boolean isStillRelevant =
           !(next.message() instanceof RaftMessage.VoteRequest) || role() == Role.CANDIDATE;
-      if (next.message().term() == term() && stillStands) {
+      if (next.message().term() == term() && isStillRelevant) {
         send(next.to(), next.message());
       }
     }

@@ -18,7 +18,7 @@ final class Replication {
   private static final long NEVER = Long.MAX_VALUE;
 
   /** Non-urgent messages are delayed by the heartbeat interval divided by this number. */
-  private static final int PARTS_OF_HEARTBEAT = 10;
+  private static final int BATCH_DELAY_DIVISOR = 10;
 
   private final Replica replica;
   private final Leader leader;
@@ -26,10 +26,10 @@ final class Replication {
   private final Collection<Progress> followers;
 
   /** The time at which delayed entries and commit index updates are sent. */
-  private long lateNanos = NEVER;
+  private long batchDeadlineNanos = NEVER;
 
   /** The last index for which the immediate recipients have been chosen. */
-  private long spreadIndex;
+  private long scheduledIndex;
 
   /** The highest index that a follower may have committed on its own. */
   private long sentStoredIndex;
@@ -43,11 +43,11 @@ final class Replication {
   }
 
   long nextDeadlineNanos() {
-    return lateNanos;
+    return batchDeadlineNanos;
   }
 
-  private boolean isLate() {
-    return lateNanos <= replica.nowNanos();
+  private boolean isBatchDue() {
+    return batchDeadlineNanos <= replica.nowNanos();
   }
 
   /**
@@ -60,15 +60,15 @@ final class Replication {
 
   void sendEntries() {
     long last = log.lastIndex();
-    if (isLate()) {
-      followers.forEach(progress -> progress.want(last));
+    if (isBatchDue()) {
+      followers.forEach(progress -> progress.markUrgent(last));
     }
-    if (last > spreadIndex) {
-      spreadIndex = last;
-      spreadToQuorum(last);
+    if (last > scheduledIndex) {
+      scheduledIndex = last;
+      scheduleForQuorum(last);
     }
     for (Progress progress : followers) {
-      while (progress.isWanting()
+      while (progress.hasUrgentEntries()
           && progress.nextIndex <= last
           && progress.maySendEntries(replica.config().maxInflight())) {
         leader.send(progress, log.batchEnd(progress.nextIndex, replica.config().maxBatchBytes()));
@@ -80,12 +80,12 @@ final class Replication {
    * Schedules {@code index} for immediate sending to enough followers to form a quorum, preferring
    * those with the highest match index.
    */
-  private void spreadToQuorum(long index) {
+  private void scheduleForQuorum(long index) {
     while (true) {
       int copies = 1;
       Progress next = null;
       for (Progress progress : followers) {
-        if (progress.counts && progress.gets(index)) {
+        if (progress.counts && progress.isSentOrScheduled(index)) {
           copies++;
         } else if (progress.counts && (next == null || progress.matchIndex > next.matchIndex)) {
           next = progress;
@@ -94,7 +94,7 @@ final class Replication {
       if (copies >= replica.quorum() || next == null) {
         return;
       }
-      next.want(index);
+      next.markUrgent(index);
     }
   }
 
@@ -102,26 +102,26 @@ final class Replication {
    * Notifies followers of the commit index: immediately if their clients are waiting, otherwise
    * after a delay.
    */
-  void sendNews() {
-    boolean isLate = isLate();
-    boolean waits = false;
+  void sendCommitUpdates() {
+    boolean isBatchDue = isBatchDue();
+    boolean hasDeferred = false;
     for (Progress progress : followers) {
       long stored = Math.min(replica.durability.durableIndex(), progress.nextIndex - 1);
-      if (replica.quorum() == 2 && progress.counts && progress.awaitsStored(stored)) {
+      if (replica.quorum() == 2 && progress.counts && progress.needsStoredUpdate(stored)) {
         replica.send(progress.follower, new RaftMessage.Stored(replica.term(), stored));
         progress.recordSentStoredIndex(stored);
         sentStoredIndex = Math.max(sentStoredIndex, stored);
       }
-      boolean hasNews = progress.hasCommitNews(replica.commitIndex());
-      if (hasNews && (isLate || progress.awaitsCommit())) {
+      boolean needsUpdate = progress.needsCommitUpdate(replica.commitIndex());
+      if (needsUpdate && (isBatchDue || progress.awaitsCommit())) {
         leader.send(progress, progress.nextIndex - 1);
       } else {
-        waits |= hasNews || !progress.gets(log.lastIndex());
+        hasDeferred |= needsUpdate || !progress.isSentOrScheduled(log.lastIndex());
       }
     }
-    if (isLate || lateNanos == NEVER) {
-      long delayNanos = replica.config().heartbeat().toNanos() / PARTS_OF_HEARTBEAT;
-      lateNanos = waits ? replica.nowNanos() + delayNanos : NEVER;
+    if (isBatchDue || batchDeadlineNanos == NEVER) {
+      long delayNanos = replica.config().heartbeat().toNanos() / BATCH_DELAY_DIVISOR;
+      batchDeadlineNanos = hasDeferred ? replica.nowNanos() + delayNanos : NEVER;
     }
   }
 }

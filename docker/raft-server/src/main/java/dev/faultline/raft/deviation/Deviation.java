@@ -12,7 +12,7 @@ public interface Deviation {
    * Returns the public source that documents the bug, as {@code project#issue} or the title of a
    * report.
    */
-  String evidence();
+  String reference();
 
   String summary();
 
@@ -28,7 +28,7 @@ public interface Deviation {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  static <D extends Deviation> Optional<D> named(String flag, List<D> known) {
+  static <D extends Deviation> Optional<D> fromFlag(String flag, List<D> known) {
     return known.stream().filter(deviation -> deviation.flag().equals(flag)).findFirst();
   }
 }

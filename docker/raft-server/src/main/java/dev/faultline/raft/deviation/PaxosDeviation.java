@@ -24,16 +24,16 @@ public enum PaxosDeviation implements PaxosPolicy, Deviation {
       "Paxos Made Simple, section 2.2",
       "Proposes its own value although an earlier one may already be chosen.") {
     @Override
-    public <V> V valueToPropose(List<Proposal<V>> accepted, V own) {
-      return own;
+    public <V> V valueToPropose(List<Proposal<V>> accepted, V preferredValue) {
+      return preferredValue;
     }
   },
   READ_UNFINISHED(
       "CASSANDRA-12126",
       "Serves reads before completing the instances that an earlier proposer started.") {
     @Override
-    public long readSlot(long learnt, long recovered) {
-      return learnt;
+    public long readSlot(long learnedSlot, long recoveredSlot) {
+      return learnedSlot;
     }
   },
   ACCEPT_BELOW_PROMISE(
@@ -45,17 +45,17 @@ public enum PaxosDeviation implements PaxosPolicy, Deviation {
     }
   };
 
-  private final String evidence;
+  private final String reference;
   private final String summary;
 
-  PaxosDeviation(String evidence, String summary) {
-    this.evidence = evidence;
+  PaxosDeviation(String reference, String summary) {
+    this.reference = reference;
     this.summary = summary;
   }
 
   @Override
-  public String evidence() {
-    return evidence;
+  public String reference() {
+    return reference;
   }
 
   @Override

@@ -21,7 +21,7 @@ public enum RaftDeviation implements NodePolicy, Deviation {
       "akka-raft#56",
       "Clears its vote when it follows a leader of the same term, and may vote again."),
   VOTE_BEFORE_FLUSH(
-      Rule.PROMISE_WHEN_DURABLE,
+      Rule.PERSIST_VOTE_BEFORE_SENDING,
       "sofa-jraft#1245",
       "Sends a vote before it is durable, so a crash can lose it."),
   NO_LOG_COMPARISON(
@@ -41,11 +41,11 @@ public enum RaftDeviation implements NodePolicy, Deviation {
       "Cloudflare, incident of 2020-11-02",
       "Skips pre-vote, so a rejoining node deposes a healthy leader. Affects only availability."),
   NO_QUORUM_CHECK(
-      Rule.STEP_DOWN_UNHEARD,
+      Rule.CHECK_QUORUM,
       "Raft thesis, section 6.2",
       "Stays leader without hearing from a quorum, so writes stall. Affects only availability."),
   HEED_REMOVED_NODE(
-      Rule.HEED_THE_LEADER,
+      Rule.LEADER_STICKINESS,
       "hashicorp/raft#524",
       "Lets a removed node depose a healthy leader. Affects only availability."),
   COUNT_LEARNERS(
@@ -53,11 +53,11 @@ public enum RaftDeviation implements NodePolicy, Deviation {
       "camunda#57387",
       "Counts the votes and replicas of learners toward a quorum."),
   COUNT_FIRST_MEMBERS(
-      Rule.COUNT_PRESENT_MEMBERS,
+      Rule.USE_LATEST_CONFIGURATION,
       "jraft#1",
       "Computes quorums from the initial membership instead of the current one."),
   CHANGE_BEFORE_OWN_COMMIT(
-      Rule.CHANGE_IN_OWN_TERM,
+      Rule.COMMIT_BEFORE_RECONFIGURING,
       "copycat#23",
       "Changes the membership before committing in its own term, so two conflicting changes can take effect."),
   REPLACE_IN_PLACE(
@@ -65,11 +65,11 @@ public enum RaftDeviation implements NodePolicy, Deviation {
       "openraft#1535",
       "Treats a node that returns with an empty disk as the same member."),
   COMMIT_OLD_TERMS(
-      Rule.COUNT_OWN_TERM_ONLY,
+      Rule.COMMIT_CURRENT_TERM_ONLY,
       "logcabin#44",
       "Commits entries of earlier terms by counting replicas; a later leader may overwrite them."),
   TRUNCATE_ON_LATE_APPEND(
-      Rule.KEEP_WHAT_MATCHES,
+      Rule.TRUNCATE_ONLY_ON_CONFLICT,
       "openraft 9540c904",
       "Truncates newer entries when a delayed AppendEntries request arrives."),
   NO_PREVIOUS_ENTRY_CHECK(
@@ -77,11 +77,11 @@ public enum RaftDeviation implements NodePolicy, Deviation {
       "Raft paper, section 5.3",
       "Appends entries without checking that the previous entry matches the leader's."),
   COMMIT_PAST_MATCH(
-      Rule.COMMIT_WHAT_MATCHES,
+      Rule.COMMIT_ONLY_MATCHED,
       "openraft 9540c904",
       "Advances its commit index beyond the entries known to match the leader's."),
   ACKNOWLEDGE_WHOLE_LOG(
-      Rule.ACKNOWLEDGE_WHAT_MATCHES,
+      Rule.ACKNOWLEDGE_ONLY_MATCHED,
       "PySyncObj#167",
       "Acknowledges its whole log, including entries that do not match the leader's."),
   ACKNOWLEDGE_REPLACED_WRITE(
@@ -89,7 +89,7 @@ public enum RaftDeviation implements NodePolicy, Deviation {
       "etcd-io/raft, newStorageAppendRespMsg",
       "Acknowledges an entry when the disk write of the entry that it replaced completes."),
   APPLY_BEFORE_COMMIT(
-      Rule.APPLY_ONCE_COMMITTED,
+      Rule.APPLY_ONLY_COMMITTED,
       "Raft paper, figure 2",
       "Applies entries before they are committed."),
   ACKNOWLEDGE_BEFORE_FLUSH(
@@ -101,11 +101,11 @@ public enum RaftDeviation implements NodePolicy, Deviation {
       "NATS 2.12.1, Jepsen report",
       "Lets a follower acknowledge entries before their disk write completes."),
   NO_DIRECTORY_SYNC(
-      Rule.SYNC_NAMES,
+      Rule.SYNC_DIRECTORY,
       "etcd#6368",
       "Does not fsync the directory after creating a log file, so a power failure can lose the file."),
   CUT_DAMAGED_LOG(
-      Rule.REFUSE_DAMAGE,
+      Rule.REJECT_CORRUPT_LOG,
       "NATS 2.12.1, Jepsen report",
       "Truncates its log at a corrupt record instead of refusing to start."),
   IGNORE_DISK_ERRORS(
@@ -163,15 +163,15 @@ public enum RaftDeviation implements NodePolicy, Deviation {
       "MongoDB, write concern w:1",
       "Responds to a client once the leader has appended the proposal, before it is committed."),
   ANSWER_AFTER_RESTART(
-      Rule.ANSWER_FOR_THIS_LIFE,
+      Rule.MATCH_PROPOSAL_INCARNATION,
       "Raft thesis, section 6.3",
       "Responds to a client when a proposal from before a restart with the same ID is applied."),
   ANSWER_BY_NUMBER(
-      Rule.ANSWER_FOR_THIS_NODE,
+      Rule.MATCH_PROPOSAL_ORIGIN,
       "Raft thesis, section 6.3",
       "Responds to a client when another node's proposal with the same ID is applied."),
   APPLY_ONCE_AT_ORIGIN(
-      Rule.APPLY_ALIKE,
+      Rule.DEDUPLICATE_ON_ALL_NODES,
       "Raft thesis, section 6.3",
       "Deduplicates proposals on only one node, so the replicas diverge."),
   EXPIRE_BY_OWN_CLOCK(
@@ -179,7 +179,7 @@ public enum RaftDeviation implements NodePolicy, Deviation {
       "milvus-io/talon#165",
       "Expires leases by each node's clock instead of through the log, so the replicas diverge."),
   LOCK_WITHOUT_LEASE(
-      Rule.CHECK_WHO_WAITED,
+      Rule.RECHECK_LEASE_AFTER_WAIT,
       "etcd#9921",
       "Grants a lock to a waiting client whose lease has expired."),
   DROP_EVENTS_WHEN_SLOW(
@@ -195,40 +195,40 @@ public enum RaftDeviation implements NodePolicy, Deviation {
       "etcd#17780",
       "Reuses revisions, and thus fencing tokens, after restarting from a snapshot."),
   ACKNOWLEDGE_DURING_SYNC(
-      Rule.REPORT_WHAT_WAS_SYNCED,
+      Rule.REPORT_ONLY_SYNCED_WRITES,
       "rocksdb#10185",
       "Treats entries that arrive during an fsync as durable."),
   SHARE_WRITES(
-      Rule.HAND_OVER_WRITES,
+      Rule.SAFE_BUFFER_HANDOFF,
       "rocksdb#10560",
       "Loses entries that arrive during an fsync, because two threads modify one list."),
   DIAL_ONCE(
       Rule.RECONNECT, "redpanda#3307", "Never reconnects to a peer after the connection breaks.");
 
-  private final Rule broken;
-  private final String evidence;
+  private final Rule violatedRule;
+  private final String reference;
   private final String summary;
 
-  RaftDeviation(Rule broken, String evidence, String summary) {
-    this.broken = broken;
-    this.evidence = evidence;
+  RaftDeviation(Rule violatedRule, String reference, String summary) {
+    this.violatedRule = violatedRule;
+    this.reference = reference;
     this.summary = summary;
   }
 
   @Override
   public boolean keeps(Rule rule) {
-    return rule != broken;
+    return rule != violatedRule;
   }
 
   /** Relies on the rules about threads and connections being declared last. */
   @Override
   public boolean needsThreads() {
-    return broken.compareTo(Rule.REPORT_WHAT_WAS_SYNCED) >= 0;
+    return violatedRule.compareTo(Rule.REPORT_ONLY_SYNCED_WRITES) >= 0;
   }
 
   @Override
-  public String evidence() {
-    return evidence;
+  public String reference() {
+    return reference;
   }
 
   @Override

@@ -22,7 +22,7 @@ public record AutoCompaction(Duration interval, Duration age, long revisions) {
     return new AutoCompaction(age.compareTo(MAX_INTERVAL) < 0 ? age : MAX_INTERVAL, age, 0);
   }
 
-  public static AutoCompaction keeping(long revisions) {
+  public static AutoCompaction retainingRevisions(long revisions) {
     return new AutoCompaction(REVISION_INTERVAL, Duration.ZERO, revisions);
   }
 }

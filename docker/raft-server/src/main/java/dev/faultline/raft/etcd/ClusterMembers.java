@@ -1,7 +1,7 @@
 package dev.faultline.raft.etcd;
 
 import dev.faultline.raft.consensus.Configuration;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.NodeId;
 import io.etcd.jetcd.api.Member;
 import java.nio.ByteBuffer;
@@ -51,7 +51,8 @@ public record ClusterMembers(
         String address = url.replaceFirst("^https?://", "");
         boolean isNamed = address.replaceFirst(":\\d+$", "").equals(node.getKey().name());
         if (isNamed
-            || node.getValue().peerUrls().stream().anyMatch(own -> own.endsWith("//" + address))) {
+            || node.getValue().peerUrls().stream()
+                .anyMatch(peerUrl -> peerUrl.endsWith("//" + address))) {
           return node.getKey();
         }
       }
@@ -65,7 +66,7 @@ public record ClusterMembers(
    */
   Configuration.Member member(NodeId node, Configuration members) {
     Configuration.Member member = members.member(node);
-    return member == null ? new Configuration.Member(node, 0, Standing.VOTER, List.of()) : member;
+    return member == null ? new Configuration.Member(node, 0, MemberType.VOTER, List.of()) : member;
   }
 
   long memberId(NodeId node, Configuration members) {
@@ -76,15 +77,15 @@ public record ClusterMembers(
    * Converts a member to etcd's representation. As in etcd, it has no name until it has first
    * caught up.
    */
-  Member describe(Configuration.Member member) {
+  Member toEtcdMember(Configuration.Member member) {
     Addresses addresses = nodes.getOrDefault(member.node(), new Addresses(List.of(), List.of()));
-    boolean begins = member.standing() == Standing.JOINING;
+    boolean isJoining = member.type() == MemberType.JOINING;
     return Member.newBuilder()
         .setID(identity.memberId(member.node(), member.since()))
-        .setName(begins ? "" : member.node().name())
+        .setName(isJoining ? "" : member.node().name())
         .addAllPeerURLs(member.peerUrls().isEmpty() ? addresses.peerUrls() : member.peerUrls())
-        .addAllClientURLs(begins ? List.of() : addresses.clientUrls())
-        .setIsLearner(member.standing() == Standing.LEARNER)
+        .addAllClientURLs(isJoining ? List.of() : addresses.clientUrls())
+        .setIsLearner(member.type() == MemberType.LEARNER)
         .build();
   }
 
@@ -98,23 +99,23 @@ public record ClusterMembers(
   public record ClusterIdentity(String token) {
 
     public long clusterId() {
-      return number("cluster", token);
+      return hashId("cluster", token);
     }
 
-    public long memberId(NodeId member, long since) {
-      return since == 0
-          ? number("member", token, member.name())
-          : number("member", token, member.name(), Long.toString(since));
+    public long memberId(NodeId member, long addedAtIndex) {
+      return addedAtIndex == 0
+          ? hashId("member", token, member.name())
+          : hashId("member", token, member.name(), Long.toString(addedAtIndex));
     }
 
     /** Returns a hash that is equal only on nodes configured with the same token and members. */
     public long membershipId(Collection<NodeId> members) {
       String names =
           new TreeSet<>(members).stream().map(NodeId::name).collect(Collectors.joining(","));
-      return number("cluster", token, names);
+      return hashId("cluster", token, names);
     }
 
-    private static long number(String... parts) {
+    private static long hashId(String... parts) {
       try {
         MessageDigest digest = MessageDigest.getInstance("SHA-256");
         byte[] hash = digest.digest(String.join("\0", parts).getBytes(StandardCharsets.UTF_8));

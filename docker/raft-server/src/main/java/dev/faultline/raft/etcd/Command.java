@@ -87,7 +87,7 @@ public sealed interface Command<R extends Message> {
   }
 
   static Command<?> decode(byte[] encoded) {
-    if (MemberChange.isIn(encoded)) {
+    if (MemberChange.isMemberChange(encoded)) {
       return new ChangeMembers(MemberChange.read(encoded));
     }
     ByteBuffer in = ByteBuffer.wrap(encoded);
@@ -116,12 +116,12 @@ public sealed interface Command<R extends Message> {
    * The result of a command: either a response whose header holds only the revision, or an error,
    * in which case nothing was changed.
    */
-  record CommandResult(@Nullable Message response, @Nullable EtcdError refusal) {
+  record CommandResult(@Nullable Message response, @Nullable EtcdError error) {
 
     @SuppressWarnings("unchecked") // The command's type determines the response type.
     <R extends Message> R to(Command<R> command) {
       if (response == null) {
-        throw Objects.requireNonNull(refusal).exception();
+        throw Objects.requireNonNull(error).exception();
       }
       return (R) response;
     }

@@ -10,39 +10,39 @@ import java.util.concurrent.TimeUnit;
  */
 final class Compactor {
 
-  static final long NOTHING = 0;
+  static final long NO_COMPACTION = 0;
 
-  private record Mark(long timeNanos, long revision) {}
+  private record Sample(long timeNanos, long revision) {}
 
   private final long intervalNanos;
   private final long ageNanos;
   private final long revisions;
-  private final Deque<Mark> marks = new ArrayDeque<>();
-  private boolean begun;
+  private final Deque<Sample> samples = new ArrayDeque<>();
+  private boolean started;
   private long deadlineNanos = Long.MAX_VALUE;
 
-  Compactor(AutoCompaction rule) {
-    intervalNanos = TimeUnit.NANOSECONDS.convert(rule.interval());
-    ageNanos = TimeUnit.NANOSECONDS.convert(rule.age());
-    revisions = rule.revisions();
+  Compactor(AutoCompaction policy) {
+    intervalNanos = TimeUnit.NANOSECONDS.convert(policy.interval());
+    ageNanos = TimeUnit.NANOSECONDS.convert(policy.age());
+    revisions = policy.revisions();
   }
 
   long deadlineNanos() {
     return deadlineNanos;
   }
 
-  /** Returns the oldest revision to retain, or {@link #NOTHING} if no compaction is due. */
-  long forgettable(long nowNanos, long revision) {
-    if (intervalNanos == 0 || (begun && nowNanos < deadlineNanos)) {
-      return NOTHING;
+  /** Returns the oldest revision to retain, or {@link #NO_COMPACTION} if no compaction is due. */
+  long compactionRevision(long nowNanos, long revision) {
+    if (intervalNanos == 0 || (started && nowNanos < deadlineNanos)) {
+      return NO_COMPACTION;
     }
-    begun = true;
+    started = true;
     deadlineNanos = nowNanos + intervalNanos;
-    marks.add(new Mark(nowNanos, revision));
-    long old = NOTHING;
-    while (!marks.isEmpty() && nowNanos - marks.getFirst().timeNanos() >= ageNanos) {
-      old = marks.remove().revision();
+    samples.add(new Sample(nowNanos, revision));
+    long expiredRevision = NO_COMPACTION;
+    while (!samples.isEmpty() && nowNanos - samples.getFirst().timeNanos() >= ageNanos) {
+      expiredRevision = samples.remove().revision();
     }
-    return Math.max(NOTHING, old - revisions);
+    return Math.max(NO_COMPACTION, expiredRevision - revisions);
   }
 }

@@ -72,7 +72,7 @@ public final class ConcurrencyService {
    * client stops waiting.
    */
   public CompletableFuture<LockResponse> lock(LockRequest request) {
-    return queue(
+    return acquire(
         request.getName(),
         request.getLease(),
         ByteString.EMPTY,
@@ -83,7 +83,7 @@ public final class ConcurrencyService {
 
   public CompletionStage<UnlockResponse> unlock(UnlockRequest request) {
     return etcd.deleteRange(DeleteRangeRequest.newBuilder().setKey(request.getKey()).build())
-        .thenApply(done -> UnlockResponse.newBuilder().setHeader(done.getHeader()).build());
+        .thenApply(response -> UnlockResponse.newBuilder().setHeader(response.getHeader()).build());
   }
 
   /**
@@ -91,11 +91,11 @@ public final class ConcurrencyService {
    * cancelled if it withdraws.
    */
   public CompletableFuture<CampaignResponse> campaign(CampaignRequest request) {
-    return queue(
+    return acquire(
         request.getName(),
         request.getLease(),
         request.getValue(),
-        EtcdError.NOT_ELECTED,
+        EtcdError.ELECTION_NOT_LEADER,
         (header, leaderKey) ->
             CampaignResponse.newBuilder().setHeader(header).setLeader(leaderKey).build());
   }
@@ -104,8 +104,9 @@ public final class ConcurrencyService {
     if (!request.hasLeader()) {
       return CompletableFuture.failedStage(EtcdError.NO_LEADER_KEY.exception());
     }
-    return rewrite(request.getLeader(), request.getValue(), EtcdError.NOT_ELECTED)
-        .thenApply(done -> ProclaimResponse.newBuilder().setHeader(done.getHeader()).build());
+    return updateValue(request.getLeader(), request.getValue(), EtcdError.ELECTION_NOT_LEADER)
+        .thenApply(
+            response -> ProclaimResponse.newBuilder().setHeader(response.getHeader()).build());
   }
 
   public CompletionStage<ResignResponse> resign(ResignRequest request) {
@@ -113,7 +114,7 @@ public final class ConcurrencyService {
       return CompletableFuture.failedStage(EtcdError.NO_LEADER_KEY.exception());
     }
     return leave(request.getLeader())
-        .thenApply(done -> ResignResponse.newBuilder().setHeader(done.getHeader()).build());
+        .thenApply(response -> ResignResponse.newBuilder().setHeader(response.getHeader()).build());
   }
 
   public CompletionStage<LeaderResponse> leader(LeaderRequest request) {
@@ -122,7 +123,7 @@ public final class ConcurrencyService {
         snapshot -> {
           KeyValue leader = first(snapshot, request.getName());
           if (leader == null) {
-            throw EtcdError.NOBODY_ELECTED.exception();
+            throw EtcdError.ELECTION_NO_LEADER.exception();
           }
           return response(leader, snapshot.revision());
         });
@@ -175,28 +176,31 @@ public final class ConcurrencyService {
 
   /**
    * Joins the queue {@code name}. The future completes when the client reaches the front, and
-   * should be cancelled if the client leaves. It fails with {@code ifGone} if the client's key has
-   * been deleted by then.
+   * should be cancelled if the client leaves. It fails with {@code errorIfDeleted} if the client's
+   * key has been deleted by then.
    */
-  private <T> CompletableFuture<T> queue(
+  private <T> CompletableFuture<T> acquire(
       ByteString name,
       long lease,
       ByteString value,
-      EtcdError ifGone,
-      BiFunction<ResponseHeader, LeaderKey, T> answer) {
-    var turn = new CompletableFuture<T>();
+      EtcdError errorIfDeleted,
+      BiFunction<ResponseHeader, LeaderKey, T> toResponse) {
+    var acquired = new CompletableFuture<T>();
     var unused =
-        join(name, lease, value, ifGone)
-            .whenComplete((joined, failure) -> {
+        join(name, lease, value, errorIfDeleted)
+            .whenComplete((entry, failure) -> {
               if (failure == null) {
-                LeaderKey leaderKey = joined.leaderKey();
+                LeaderKey leaderKey = entry.leaderKey();
                 await(
-                    joined, turn, ifGone, header -> turn.complete(answer.apply(header, leaderKey)));
+                    entry,
+                    acquired,
+                    errorIfDeleted,
+                    header -> acquired.complete(toResponse.apply(header, leaderKey)));
               } else {
-                turn.completeExceptionally(toEtcdError(failure));
+                acquired.completeExceptionally(toEtcdError(failure));
               }
             });
-    return turn;
+    return acquired;
   }
 
   /**
@@ -205,48 +209,54 @@ public final class ConcurrencyService {
    */
   private static Throwable toEtcdError(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof EtcdException refused && refused.error() == EtcdError.LEASE_NOT_FOUND
+    return cause instanceof EtcdException etcdException
+            && etcdException.error() == EtcdError.LEASE_NOT_FOUND
         ? EtcdError.SESSION_NOT_FOUND.exception()
         : failure;
   }
 
-  private record Joined(LeaderKey leaderKey, ResponseHeader header) {}
+  private record QueueEntry(LeaderKey leaderKey, ResponseHeader header) {}
 
   /** Creates the client's key, or sets it to {@code value} if it already exists. */
-  private CompletionStage<Joined> join(
-      ByteString name, long lease, ByteString value, EtcdError ifGone) {
+  private CompletionStage<QueueEntry> join(
+      ByteString name, long lease, ByteString value, EtcdError errorIfDeleted) {
     if (lease == 0) {
       return etcd.leases()
           .grant(LeaseGrantRequest.newBuilder().setTTL(DEFAULT_LEASE_SECONDS).build())
-          .thenCompose(granted -> join(name, granted.getID(), value, ifGone));
+          .thenCompose(granted -> join(name, granted.getID(), value, errorIfDeleted));
     }
     ByteString key = name.concat(ByteString.copyFromUtf8("/" + Long.toHexString(lease)));
     LeaderKey.Builder leaderKey = LeaderKey.newBuilder().setName(name).setKey(key).setLease(lease);
     TxnRequest request =
         ifCreateRevisionIs(0, key, put(key, value, lease)).addFailure(get(key)).build();
     return etcd.txn(request)
-        .thenCompose(answer -> {
-          ResponseHeader header = answer.getHeader();
-          if (answer.getSucceeded()) {
+        .thenCompose(response -> {
+          ResponseHeader header = response.getHeader();
+          if (response.getSucceeded()) {
             leaderKey.setRev(header.getRevision());
-            return CompletableFuture.completedStage(new Joined(leaderKey.build(), header));
+            return CompletableFuture.completedStage(new QueueEntry(leaderKey.build(), header));
           }
-          KeyValue there = answer.getResponses(0).getResponseRange().getKvs(0);
-          Joined before = new Joined(leaderKey.setRev(there.getCreateRevision()).build(), header);
-          return there.getValue().equals(value)
+          KeyValue existing = response.getResponses(0).getResponseRange().getKvs(0);
+          QueueEntry before =
+              new QueueEntry(leaderKey.setRev(existing.getCreateRevision()).build(), header);
+          return existing.getValue().equals(value)
               ? CompletableFuture.completedStage(before)
-              : rewrite(before.leaderKey(), value, ifGone).thenApply(unused -> before);
+              : updateValue(before.leaderKey(), value, errorIfDeleted).thenApply(unused -> before);
         });
   }
 
   /**
-   * Calls {@code begin} when {@code joined} reaches the front of the queue, or fails {@code turn}.
+   * Calls {@code onAcquired} when {@code entry} reaches the front of the queue, or fails {@code
+   * acquired}.
    */
   private void await(
-      Joined joined, CompletableFuture<?> turn, EtcdError ifGone, Consumer<ResponseHeader> begin) {
-    LeaderKey leaderKey = joined.leaderKey();
+      QueueEntry entry,
+      CompletableFuture<?> acquired,
+      EtcdError errorIfDeleted,
+      Consumer<ResponseHeader> onAcquired) {
+    LeaderKey leaderKey = entry.leaderKey();
     if (isFirst(leaderKey)) {
-      begin.accept(joined.header());
+      onAcquired.accept(entry.header());
     }
     KvStateMachine.Listener listener =
         new KvStateMachine.Listener() {
@@ -254,18 +264,18 @@ public final class ConcurrencyService {
           public void changed() {
             if (isFirst(leaderKey)) {
               store.removeListener(this);
-              conclude(leaderKey, turn, ifGone, begin);
+              confirmOwnership(leaderKey, acquired, errorIfDeleted, onAcquired);
             }
           }
         };
     var unused =
-        turn.whenComplete((unused2, unused3) -> {
+        acquired.whenComplete((unused2, unused3) -> {
           store.removeListener(listener);
-          if (turn.isCancelled()) {
+          if (acquired.isCancelled()) {
             var unused4 = leave(leaderKey);
           }
         });
-    if (!turn.isDone()) {
+    if (!acquired.isDone()) {
       store.addListener(listener);
     }
   }
@@ -280,21 +290,21 @@ public final class ConcurrencyService {
    * Confirms with a linearizable read that the client's key still exists, since its lease may have
    * expired during the wait.
    */
-  private void conclude(
+  private void confirmOwnership(
       LeaderKey leaderKey,
-      CompletableFuture<?> turn,
-      EtcdError ifGone,
-      Consumer<ResponseHeader> begin) {
+      CompletableFuture<?> acquired,
+      EtcdError errorIfDeleted,
+      Consumer<ResponseHeader> onAcquired) {
     var unused =
-        etcd.txn(ifThere(leaderKey, get(leaderKey.getKey())))
-            .whenComplete((answer, failure) -> {
+        etcd.txn(ifKeyExists(leaderKey, get(leaderKey.getKey())))
+            .whenComplete((response, failure) -> {
               if (failure != null) {
                 var unused2 = leave(leaderKey);
-                turn.completeExceptionally(failure);
-              } else if (answer.getSucceeded() || !policy.keeps(Rule.CHECK_WHO_WAITED)) {
-                begin.accept(answer.getHeader());
+                acquired.completeExceptionally(failure);
+              } else if (response.getSucceeded() || !policy.keeps(Rule.RECHECK_LEASE_AFTER_WAIT)) {
+                onAcquired.accept(response.getHeader());
               } else {
-                turn.completeExceptionally(ifGone.exception());
+                acquired.completeExceptionally(errorIfDeleted.exception());
               }
             });
   }
@@ -302,17 +312,17 @@ public final class ConcurrencyService {
   private CompletionStage<TxnResponse> leave(LeaderKey leaderKey) {
     DeleteRangeRequest deletion =
         DeleteRangeRequest.newBuilder().setKey(leaderKey.getKey()).build();
-    return etcd.txn(ifThere(leaderKey, RequestOp.newBuilder().setRequestDeleteRange(deletion)));
+    return etcd.txn(ifKeyExists(leaderKey, RequestOp.newBuilder().setRequestDeleteRange(deletion)));
   }
 
-  private CompletionStage<TxnResponse> rewrite(
-      LeaderKey leaderKey, ByteString value, EtcdError ifGone) {
-    return etcd.txn(ifThere(leaderKey, put(leaderKey.getKey(), value, leaderKey.getLease())))
-        .thenApply(answer -> {
-          if (!answer.getSucceeded()) {
-            throw ifGone.exception();
+  private CompletionStage<TxnResponse> updateValue(
+      LeaderKey leaderKey, ByteString value, EtcdError errorIfDeleted) {
+    return etcd.txn(ifKeyExists(leaderKey, put(leaderKey.getKey(), value, leaderKey.getLease())))
+        .thenApply(response -> {
+          if (!response.getSucceeded()) {
+            throw errorIfDeleted.exception();
           }
-          return answer;
+          return response;
         });
   }
 
@@ -325,23 +335,23 @@ public final class ConcurrencyService {
     return RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key));
   }
 
-  private static TxnRequest ifThere(LeaderKey leaderKey, RequestOp.Builder then) {
+  private static TxnRequest ifKeyExists(LeaderKey leaderKey, RequestOp.Builder then) {
     return ifCreateRevisionIs(leaderKey.getRev(), leaderKey.getKey(), then).build();
   }
 
   /**
-   * Builds a transaction conditional on the key's create revision being {@code made}, where 0 means
-   * absent.
+   * Builds a transaction conditional on the key's create revision being {@code createRevision},
+   * where 0 means absent.
    */
   private static TxnRequest.Builder ifCreateRevisionIs(
-      long made, ByteString key, RequestOp.Builder then) {
+      long createRevision, ByteString key, RequestOp.Builder then) {
     return TxnRequest.newBuilder()
         .addCompare(
             Compare.newBuilder()
                 .setKey(key)
                 .setTarget(CompareTarget.CREATE)
                 .setResult(CompareResult.EQUAL)
-                .setCreateRevision(made))
+                .setCreateRevision(createRevision))
         .addSuccess(then);
   }
 }

@@ -9,8 +9,8 @@ import io.grpc.Status.Code;
 public enum EtcdError {
   SESSION_NOT_FOUND(Code.UNKNOWN, "etcdserver: requested lease not found"),
   SESSION_EXPIRED(Code.UNKNOWN, "mutex: session is expired"),
-  NOT_ELECTED(Code.UNKNOWN, "election: not leader"),
-  NOBODY_ELECTED(Code.UNKNOWN, "election: no leader"),
+  ELECTION_NOT_LEADER(Code.UNKNOWN, "election: not leader"),
+  ELECTION_NO_LEADER(Code.UNKNOWN, "election: no leader"),
   NO_LEADER_KEY(Code.UNKNOWN, "\"leader\" field must be provided"),
   EMPTY_KEY(Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
   KEY_NOT_FOUND(Code.INVALID_ARGUMENT, "etcdserver: key not found"),
@@ -30,14 +30,14 @@ public enum EtcdError {
   TIMEOUT(Code.UNAVAILABLE, "etcdserver: request timed out"),
   STOPPED(Code.UNAVAILABLE, "etcdserver: server stopped"),
   NOT_LEADER(Code.FAILED_PRECONDITION, "etcdserver: not leader"),
-  BAD_SUCCESSOR(Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee"),
+  BAD_LEADER_TRANSFEREE(Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee"),
   MEMBER_NOT_FOUND(Code.NOT_FOUND, "etcdserver: member not found"),
   PEER_URLS_EXIST(Code.FAILED_PRECONDITION, "etcdserver: Peer URLs already exists"),
   UNKNOWN_PEER_URLS(
       Code.INVALID_ARGUMENT,
       "etcdserver: no node has these peer URLs; give them with --later-members, or its name as"
           + " host"),
-  NO_LEARNER(Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member"),
+  MEMBER_NOT_LEARNER(Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member"),
   LEARNER_NOT_READY(
       Code.FAILED_PRECONDITION,
       "etcdserver: can only promote a learner member which is in sync with leader"),
@@ -46,7 +46,7 @@ public enum EtcdError {
       Code.UNKNOWN, "etcdserver: re-configuration failed due to not enough started members"),
   UNHEALTHY(Code.UNAVAILABLE, "etcdserver: unhealthy cluster"),
   NOT_FOR_LEARNERS(Code.UNAVAILABLE, "etcdserver: rpc not supported for learner"),
-  MEMBERS_STAY(
+  RECONFIGURATION_UNSUPPORTED(
       Code.UNIMPLEMENTED, "etcdserver: members and leader cannot be changed with --protocol paxos"),
   NOT_SUPPORTED(Code.UNIMPLEMENTED, "etcdserver: not supported by this server");
 

@@ -1,6 +1,6 @@
 package dev.faultline.raft.etcd;
 
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
 import dev.faultline.raft.consensus.NodeId;
 import dev.faultline.raft.consensus.NodePolicy;
@@ -46,7 +46,7 @@ public final class EtcdService {
    */
   public static final String BUILD_METADATA_PREFIX = "+faultline.";
 
-  private static final String BOTH_VERSIONS =
+  private static final String FULL_VERSION =
       VERSION
           + BUILD_METADATA_PREFIX
           + Objects.requireNonNullElse(
@@ -84,7 +84,7 @@ public final class EtcdService {
         () ->
             calls.read(
                 request.getSerializable(),
-                snapshot -> calls.complete(new Executor(snapshot.begin()).range(request))));
+                snapshot -> calls.withFullHeader(new Executor(snapshot.begin()).range(request))));
   }
 
   public CompletionStage<PutResponse> put(PutRequest request) {
@@ -105,7 +105,7 @@ public final class EtcdService {
         () ->
             calls.read(
                 isSerializable(request),
-                snapshot -> calls.complete(new Executor(snapshot.begin()).txn(request))));
+                snapshot -> calls.withFullHeader(new Executor(snapshot.begin()).txn(request))));
   }
 
   public CompletionStage<CompactionResponse> compact(CompactionRequest request) {
@@ -137,7 +137,7 @@ public final class EtcdService {
    * Runs {@code task} whenever no leader has been known for a while, and returns an action that
    * unregisters it. Both this method and the action must be called on the node's thread.
    */
-  public Runnable onceLeaderless(Runnable task) {
+  public Runnable onLeaderLost(Runnable task) {
     var listener =
         new KvStateMachine.Listener() {
           @Override
@@ -156,7 +156,7 @@ public final class EtcdService {
     StatusResponse.Builder response =
         StatusResponse.newBuilder()
             .setHeader(calls.header(snapshot.revision()))
-            .setVersion(BOTH_VERSIONS)
+            .setVersion(FULL_VERSION)
             .setDbSize(snapshot.sizeBytes())
             .setDbSizeInUse(snapshot.sizeBytes())
             .setLeader(leader == null ? 0 : cluster.memberId(leader, status.members()))
@@ -164,7 +164,7 @@ public final class EtcdService {
             .setRaftTerm(status.term())
             .setRaftAppliedIndex(status.appliedIndex())
             .setIsLearner(
-                cluster.member(cluster.self(), status.members()).standing() == Standing.LEARNER);
+                cluster.member(cluster.self(), status.members()).type() == MemberType.LEARNER);
     if (leader == null) {
       response.addErrors(EtcdError.NO_LEADER.text());
     }

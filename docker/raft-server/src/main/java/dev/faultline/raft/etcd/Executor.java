@@ -38,15 +38,15 @@ final class Executor {
 
   private final KvTransaction transaction;
   private final KvSnapshot start;
-  private final LongPredicate isLease;
+  private final LongPredicate leaseExists;
 
   Executor(KvTransaction transaction) {
     this(transaction, unused -> false);
   }
 
-  Executor(KvTransaction transaction, LongPredicate isLease) {
+  Executor(KvTransaction transaction, LongPredicate leaseExists) {
     this.transaction = transaction;
-    this.isLease = isLease;
+    this.leaseExists = leaseExists;
     this.start = transaction.start();
   }
 
@@ -75,7 +75,7 @@ final class Executor {
   }
 
   TxnResponse txn(TxnRequest request) {
-    Branch branch = choose(request);
+    Branch branch = chooseBranch(request);
     check(
         branch,
         op -> {
@@ -91,7 +91,7 @@ final class Executor {
             checkRevision(op.getRequestRange().getRevision());
           }
         });
-    return answer(branch).setHeader(header()).build();
+    return executeBranch(branch).setHeader(header()).build();
   }
 
   CompactionResponse compact(CompactionRequest request) {
@@ -108,11 +108,11 @@ final class Executor {
 
   private record Step(RequestOp op, @Nullable Branch nested) {}
 
-  private Branch choose(TxnRequest request) {
+  private Branch chooseBranch(TxnRequest request) {
     boolean succeeded = holds(request.getCompareList());
     List<Step> steps = new ArrayList<>();
     for (RequestOp op : succeeded ? request.getSuccessList() : request.getFailureList()) {
-      steps.add(new Step(op, op.hasRequestTxn() ? choose(op.getRequestTxn()) : null));
+      steps.add(new Step(op, op.hasRequestTxn() ? chooseBranch(op.getRequestTxn()) : null));
     }
     return new Branch(succeeded, steps);
   }
@@ -144,18 +144,18 @@ final class Executor {
    * Executes a branch and builds its response. The header is empty, because only the outermost
    * response reports the revision.
    */
-  private TxnResponse.Builder answer(Branch branch) {
+  private TxnResponse.Builder executeBranch(Branch branch) {
     TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(branch.succeeded());
     for (Step step : branch.steps()) {
       response.addResponses(
           step.nested() == null
-              ? carryOut(step.op())
-              : ResponseOp.newBuilder().setResponseTxn(answer(step.nested())).build());
+              ? execute(step.op())
+              : ResponseOp.newBuilder().setResponseTxn(executeBranch(step.nested())).build());
     }
     return response.setHeader(ResponseHeader.getDefaultInstance());
   }
 
-  private ResponseOp carryOut(RequestOp op) {
+  private ResponseOp execute(RequestOp op) {
     ResponseOp.Builder response = ResponseOp.newBuilder();
     return switch (op.getRequestCase()) {
       case REQUEST_RANGE -> response.setResponseRange(readChecked(op.getRequestRange())).build();
@@ -194,7 +194,7 @@ final class Executor {
   }
 
   private void checkLease(PutRequest request) {
-    if (request.getLease() != 0 && !isLease.test(request.getLease())) {
+    if (request.getLease() != 0 && !leaseExists.test(request.getLease())) {
       throw EtcdError.LEASE_NOT_FOUND.exception();
     }
   }
@@ -253,7 +253,8 @@ final class Executor {
             case UNRECOGNIZED ->
                 compare.getTargetValue() == LEASE_TARGET
                     ? Long.compare(
-                        actual.getLease(), RecentFields.number(compare, RecentFields.COMPARE_LEASE))
+                        actual.getLease(),
+                        UnknownProtoFields.varint(compare, UnknownProtoFields.COMPARE_LEASE))
                     : 0;
           };
       return switch (compare.getResult()) {

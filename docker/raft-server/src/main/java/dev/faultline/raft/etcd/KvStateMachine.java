@@ -41,20 +41,20 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
   final int maxPartBytes;
 
   /** The interval between progress notifications to idle watchers, as in etcd. */
-  private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /**
    * The time without a known leader after which listeners are notified: three of etcd's election
    * timeouts.
    */
-  private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long NO_LEADER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** Observes the store. Called on the thread that applies entries. */
   interface Listener {
 
     default void changed() {}
 
-    default void intervalPassed() {}
+    default void onProgressInterval() {}
 
     /** Called when no leader has been known for a while, so the store may be stale. */
     default void leaderLost() {}
@@ -62,7 +62,7 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
 
   private final Set<Listener> listeners = new LinkedHashSet<>();
   private long appliedIndex;
-  private long intervalEndNanos = Long.MAX_VALUE;
+  private long nextProgressNanos = Long.MAX_VALUE;
   private long leaderSeenNanos;
   private volatile KvSnapshot snapshot = KvSnapshot.EMPTY;
 
@@ -88,13 +88,13 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
 
   private CommandResult apply(Command<?> command) {
     KvTransaction transaction = snapshot.begin();
-    CommandResult result = carryOut(command, transaction, appliedIndex);
+    CommandResult result = execute(command, transaction, appliedIndex);
     KvSnapshot after = transaction.end();
     if (after.revision() > snapshot.revision()) {
       leases.updateKeys(after);
     }
     if (result.response() != null) {
-      after = conclude(command, result.response(), after);
+      after = applyLeasesAndCompaction(command, result.response(), after);
     }
     publish(after);
     return result;
@@ -121,19 +121,19 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
 
   @Override
   public CommandResult preview(byte[] command) {
-    return carryOut(Command.decode(command), snapshot.begin(), appliedIndex + 1);
+    return execute(Command.decode(command), snapshot.begin(), appliedIndex + 1);
   }
 
-  private CommandResult carryOut(Command<?> command, KvTransaction transaction, long index) {
-    Executor keys = new Executor(transaction, id -> leases.get(id) != null);
+  private CommandResult execute(Command<?> command, KvTransaction transaction, long index) {
+    Executor executor = new Executor(transaction, id -> leases.get(id) != null);
     LeaseExecutor lessor = new LeaseExecutor(transaction, leases);
     try {
       Message response =
           switch (command) {
-            case Command.Put(var request) -> keys.put(request);
-            case Command.DeleteRange(var request) -> keys.deleteRange(request);
-            case Command.Txn(var request) -> keys.txn(request);
-            case Command.Compact(var request) -> keys.compact(request);
+            case Command.Put(var request) -> executor.put(request);
+            case Command.DeleteRange(var request) -> executor.deleteRange(request);
+            case Command.Txn(var request) -> executor.txn(request);
+            case Command.Compact(var request) -> executor.compact(request);
             case Command.LeaseGrant(var request) -> lessor.grant(request, index);
             case Command.LeaseRevoke(var request) -> lessor.revoke(request);
             case Command.LeaseKeepAlive(var request) -> lessor.keepAlive(request);
@@ -141,8 +141,8 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
             case Command.ChangeMembers(var change) -> changeMembers(change, transaction);
           };
       return new CommandResult(response, null);
-    } catch (EtcdException refused) {
-      return new CommandResult(null, refused.error());
+    } catch (EtcdException e) {
+      return new CommandResult(null, e.error());
     }
   }
 
@@ -155,23 +155,24 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
       throw switch (change.refusal()) {
         case EXISTS -> EtcdError.PEER_URLS_EXIST.exception();
         case NOT_FOUND -> EtcdError.MEMBER_NOT_FOUND.exception();
-        case NO_LEARNER -> EtcdError.NO_LEARNER.exception();
+        case NO_LEARNER -> EtcdError.MEMBER_NOT_LEARNER.exception();
         case NOT_CAUGHT_UP -> EtcdError.LEARNER_NOT_READY.exception();
         case TOO_MANY_LEARNERS -> EtcdError.TOO_MANY_LEARNERS.exception();
         case LAST_VOTER -> EtcdError.TOO_FEW_MEMBERS.exception();
         case UNHEALTHY -> EtcdError.UNHEALTHY.exception();
-        case NO_VOTER -> EtcdError.BAD_SUCCESSOR.exception();
+        case NO_VOTER -> EtcdError.BAD_LEADER_TRANSFEREE.exception();
       };
     }
-    if (change.outcome().isEmpty()) {
-      throw EtcdError.MEMBERS_STAY.exception();
+    if (change.newMembers().isEmpty()) {
+      throw EtcdError.RECONFIGURATION_UNSUPPORTED.exception();
     }
     return MemberListResponse.newBuilder()
         .setHeader(ResponseHeader.newBuilder().setRevision(transaction.revision()))
         .build();
   }
 
-  private KvSnapshot conclude(Command<?> command, Message response, KvSnapshot after) {
+  private KvSnapshot applyLeasesAndCompaction(
+      Command<?> command, Message response, KvSnapshot after) {
     switch (command) {
       case Command.Compact(var request) -> {
         return after.compacted(request.getRevision());
@@ -197,26 +198,27 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
   }
 
   @Override
-  public List<byte[]> due(long nowNanos, Supplier<ConsensusStatus> status) {
-    if (nowNanos >= intervalEndNanos) {
-      intervalEndNanos = nowNanos + INTERVAL_NANOS;
-      List.copyOf(listeners).forEach(Listener::intervalPassed);
+  public List<byte[]> dueCommands(long nowNanos, Supplier<ConsensusStatus> status) {
+    if (nowNanos >= nextProgressNanos) {
+      nextProgressNanos = nowNanos + PROGRESS_INTERVAL_NANOS;
+      List.copyOf(listeners).forEach(Listener::onProgressInterval);
     }
     if (listeners.isEmpty() || status.get().leader() != null) {
       leaderSeenNanos = nowNanos;
-    } else if (nowNanos - leaderSeenNanos >= LEADERLESS_NANOS) {
+    } else if (nowNanos - leaderSeenNanos >= NO_LEADER_TIMEOUT_NANOS) {
       leaderSeenNanos = nowNanos;
       List.copyOf(listeners).forEach(Listener::leaderLost);
     }
     boolean throughTheLog = policy.keeps(Rule.EXPIRE_LEASES_THROUGH_THE_LOG);
     List<Lease> expired = leases.expired(nowNanos, status, !throughTheLog);
-    long oldest = compactor.forgettable(nowNanos, snapshot.revision());
-    boolean forgets = oldest > snapshot.oldestRevision() && status.get().role() == Role.LEADER;
-    if (expired.isEmpty() && !forgets) {
+    long oldest = compactor.compactionRevision(nowNanos, snapshot.revision());
+    boolean shouldCompact =
+        oldest > snapshot.oldestRevision() && status.get().role() == Role.LEADER;
+    if (expired.isEmpty() && !shouldCompact) {
       return List.of();
     }
     List<byte[]> commands = new ArrayList<>();
-    if (forgets) {
+    if (shouldCompact) {
       var request = CompactionRequest.newBuilder().setRevision(oldest).build();
       commands.add(new Command.Compact(request).encode());
     }
@@ -233,7 +235,7 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
 
   @Override
   public long nextDeadlineNanos() {
-    return Math.min(leases.deadlineNanos(), Math.min(compactor.deadlineNanos(), intervalEndNanos));
+    return Math.min(leases.deadlineNanos(), Math.min(compactor.deadlineNanos(), nextProgressNanos));
   }
 
   public KvSnapshot snapshot() {
@@ -249,7 +251,7 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
    * Returns the ID and remaining seconds of the lease that expires first. The time is negative if
    * the lease is overdue.
    */
-  public Optional<Map.Entry<Long, Long>> leastLeaseSeconds() {
+  public Optional<Map.Entry<Long, Long>> nextExpiringLease() {
     return leases.all().stream()
         .map(lease -> Map.entry(lease.id(), leases.remainingSeconds(lease)))
         .min(Map.Entry.comparingByValue());
@@ -257,7 +259,7 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
 
   void addListener(Listener listener) {
     if (listeners.isEmpty()) {
-      intervalEndNanos = leases.nowNanos() + INTERVAL_NANOS;
+      nextProgressNanos = leases.nowNanos() + PROGRESS_INTERVAL_NANOS;
     }
     listeners.add(listener);
   }
@@ -265,7 +267,7 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
   void removeListener(Listener listener) {
     listeners.remove(listener);
     if (listeners.isEmpty()) {
-      intervalEndNanos = Long.MAX_VALUE;
+      nextProgressNanos = Long.MAX_VALUE;
     }
   }
 }

@@ -20,7 +20,7 @@ record LeaseExecutor(KvTransaction transaction, Leases leases) {
   private static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
   /** The base of server-assigned lease IDs, far from the IDs that users tend to choose. */
-  private static final long FIRST_CHOSEN_ID = 1L << 62;
+  private static final long GENERATED_ID_BASE = 1L << 62;
 
   /**
    * Validates a grant and builds its response. If the request has no ID, one is derived from the
@@ -32,7 +32,7 @@ record LeaseExecutor(KvTransaction transaction, Leases leases) {
     }
     long id = request.getID();
     if (id == 0) {
-      id = FIRST_CHOSEN_ID + index;
+      id = GENERATED_ID_BASE + index;
       while (leases.get(id) != null) {
         id++;
       }

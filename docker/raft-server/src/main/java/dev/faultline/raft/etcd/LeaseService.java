@@ -17,13 +17,13 @@ public record LeaseService(NodeCalls calls, KvStateMachine machine) {
   /** etcd's minimum TTL with its default election timeout of one second. */
   private static final long MIN_TTL_SECONDS = 2;
 
-  private static final int LISTED_LEASES = 2;
-  private static final int LISTED_ID = 1;
+  private static final int LEASES_FIELD_NUMBER = 2;
+  private static final int ID_FIELD_NUMBER = 1;
 
   public CompletionStage<LeaseGrantResponse> grant(LeaseGrantRequest request) {
-    LeaseGrantRequest longEnough =
+    LeaseGrantRequest withMinTtl =
         request.toBuilder().setTTL(Math.max(MIN_TTL_SECONDS, request.getTTL())).build();
-    return calls.propose(new Command.LeaseGrant(longEnough));
+    return calls.propose(new Command.LeaseGrant(withMinTtl));
   }
 
   public CompletionStage<LeaseRevokeResponse> revoke(LeaseRevokeRequest request) {
@@ -72,12 +72,14 @@ public record LeaseService(NodeCalls calls, KvStateMachine machine) {
           for (Lease lease : machine.leases.all()) {
             var id = UnknownFieldSet.Field.newBuilder().addVarint(lease.id()).build();
             leases.addLengthDelimited(
-                UnknownFieldSet.newBuilder().addField(LISTED_ID, id).build().toByteString());
+                UnknownFieldSet.newBuilder().addField(ID_FIELD_NUMBER, id).build().toByteString());
           }
           return LeaseRevokeResponse.newBuilder()
               .setHeader(calls.header(snapshot.revision()))
               .setUnknownFields(
-                  UnknownFieldSet.newBuilder().addField(LISTED_LEASES, leases.build()).build())
+                  UnknownFieldSet.newBuilder()
+                      .addField(LEASES_FIELD_NUMBER, leases.build())
+                      .build())
               .build();
         });
   }

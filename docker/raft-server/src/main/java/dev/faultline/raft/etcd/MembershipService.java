@@ -1,7 +1,7 @@
 package dev.faultline.raft.etcd;
 
 import dev.faultline.raft.consensus.Configuration.Member;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.Consensus.Role;
 import dev.faultline.raft.consensus.MemberChange;
 import dev.faultline.raft.consensus.MemberChange.Action;
@@ -36,17 +36,21 @@ public record MembershipService(
     ConsensusNode<CommandResult> node, NodeCalls calls, ClusterMembers cluster) {
 
   /** The number of the field {@code linearizable} in the request, which jetcd's stubs lack. */
-  private static final int LINEARIZABLE = 1;
+  private static final int LINEARIZABLE_FIELD_NUMBER = 1;
 
   public CompletionStage<MemberListResponse> list(MemberListRequest request) {
     return calls.read(
-        !RecentFields.isSet(request, LINEARIZABLE),
+        !UnknownProtoFields.isSet(request, LINEARIZABLE_FIELD_NUMBER),
         snapshot ->
-            listed(MemberListResponse.newBuilder().setHeader(calls.header(snapshot.revision()))));
+            withMembers(
+                MemberListResponse.newBuilder().setHeader(calls.header(snapshot.revision()))));
   }
 
-  private MemberListResponse listed(MemberListResponse.Builder response) {
-    node.status().members().members().forEach(each -> response.addMembers(cluster.describe(each)));
+  private MemberListResponse withMembers(MemberListResponse.Builder response) {
+    node.status()
+        .members()
+        .members()
+        .forEach(each -> response.addMembers(cluster.toEtcdMember(each)));
     return response.build();
   }
 
@@ -56,12 +60,12 @@ public record MembershipService(
     if (added == null) {
       return CompletableFuture.failedStage(EtcdError.UNKNOWN_PEER_URLS.exception());
     }
-    Standing standing = request.getIsLearner() ? Standing.LEARNER : Standing.JOINING;
-    return propose(new MemberChange(Action.ADD, new Member(added, 0, standing, urls)))
+    MemberType type = request.getIsLearner() ? MemberType.LEARNER : MemberType.JOINING;
+    return propose(new MemberChange(Action.ADD, new Member(added, 0, type, urls)))
         .thenApply(list ->
             MemberAddResponse.newBuilder()
                 .setHeader(list.getHeader())
-                .setMember(cluster.describe(cluster.member(added, node.status().members())))
+                .setMember(cluster.toEtcdMember(cluster.member(added, node.status().members())))
                 .addAllMembers(list.getMembersList())
                 .build());
   }
@@ -99,7 +103,7 @@ public record MembershipService(
     if (node.status().role() != Role.LEADER) {
       return CompletableFuture.failedStage(EtcdError.NOT_LEADER.exception());
     }
-    return change(Action.LEAD, request.getTargetID(), List.of(), EtcdError.BAD_SUCCESSOR)
+    return change(Action.LEAD, request.getTargetID(), List.of(), EtcdError.BAD_LEADER_TRANSFEREE)
         .thenApply(list -> MoveLeaderResponse.newBuilder().setHeader(list.getHeader()).build());
   }
 
@@ -121,12 +125,12 @@ public record MembershipService(
         .thenCompose(member ->
             propose(
                 new MemberChange(
-                    action, new Member(member.node(), member.since(), member.standing(), urls))));
+                    action, new Member(member.node(), member.since(), member.type(), urls))));
   }
 
   private CompletionStage<MemberListResponse> propose(MemberChange change) {
     return calls
         .propose(new Command.ChangeMembers(change))
-        .thenApply(done -> listed(done.toBuilder()));
+        .thenApply(response -> withMembers(response.toBuilder()));
   }
 }

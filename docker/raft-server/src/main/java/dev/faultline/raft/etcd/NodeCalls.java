@@ -25,15 +25,16 @@ final class NodeCalls {
   private final ConsensusNode<CommandResult> node;
   private final KvStateMachine machine;
   private final ClusterMembers cluster;
-  private volatile Self lastSelf = new Self(-1, ResponseHeader.getDefaultInstance(), true);
+  private volatile LocalMember cachedMember =
+      new LocalMember(-1, ResponseHeader.getDefaultInstance(), true);
 
   /**
    * Cached information about this node, valid until the membership changes.
    *
-   * @param serves whether the node accepts writes and linearizable reads; non-voters do not,
+   * @param servesClients whether the node accepts writes and linearizable reads; non-voters do not,
    *     because they may lag behind
    */
-  private record Self(long membersIndex, ResponseHeader header, boolean serves) {}
+  private record LocalMember(long membersIndex, ResponseHeader header, boolean servesClients) {}
 
   NodeCalls(ConsensusNode<CommandResult> node, KvStateMachine machine, ClusterMembers cluster) {
     this.node = node;
@@ -41,24 +42,24 @@ final class NodeCalls {
     this.cluster = cluster;
   }
 
-  private Self self(Configuration members) {
-    Self self = lastSelf;
-    if (self.membersIndex() != members.index()) {
-      self =
-          new Self(
+  private LocalMember self(Configuration members) {
+    LocalMember localMember = cachedMember;
+    if (localMember.membersIndex() != members.index()) {
+      localMember =
+          new LocalMember(
               members.index(),
               ResponseHeader.newBuilder()
                   .setClusterId(cluster.identity().clusterId())
                   .setMemberId(cluster.memberId(cluster.self(), members))
                   .build(),
               members.members().isEmpty() || members.voters().contains(cluster.self()));
-      lastSelf = self;
+      cachedMember = localMember;
     }
-    return self;
+    return localMember;
   }
 
-  private void checkServes() {
-    if (!self(node.status().members()).serves()) {
+  private void checkServesClients() {
+    if (!self(node.status().members()).servesClients()) {
       throw EtcdError.NOT_FOR_LEARNERS.exception();
     }
   }
@@ -66,24 +67,24 @@ final class NodeCalls {
   static <T> CompletionStage<T> checked(Runnable check, Supplier<CompletionStage<T>> then) {
     try {
       check.run();
-    } catch (EtcdException refused) {
-      return CompletableFuture.failedStage(refused);
+    } catch (EtcdException e) {
+      return CompletableFuture.failedStage(e);
     }
     return then.get();
   }
 
-  <T> CompletionStage<T> read(boolean serializable, Function<KvSnapshot, T> reading) {
+  <T> CompletionStage<T> read(boolean serializable, Function<KvSnapshot, T> reader) {
     CompletionStage<?> ready =
         serializable
             ? CompletableFuture.completedStage(null)
-            : checked(this::checkServes, node::readIndex);
+            : checked(this::checkServesClients, node::readIndex);
     return ready.handle((unused, failure) -> {
       if (failure != null) {
         // Either error would be correct for a read; choose the more informative one.
         boolean leaderless = node.status().leader() == null;
-        throw failure(failure, leaderless ? EtcdError.NO_LEADER : EtcdError.TIMEOUT);
+        throw translateFailure(failure, leaderless ? EtcdError.NO_LEADER : EtcdError.TIMEOUT);
       }
-      return reading.apply(machine.snapshot());
+      return reader.apply(machine.snapshot());
     });
   }
 
@@ -91,21 +92,21 @@ final class NodeCalls {
     return checked(
         () -> {
           RequestChecks.check(command);
-          checkServes();
+          checkServesClients();
         },
         () ->
             node.propose(command.encode())
                 .handle((result, failure) -> {
                   if (failure != null) {
-                    throw failure(failure, EtcdError.TIMEOUT);
+                    throw translateFailure(failure, EtcdError.TIMEOUT);
                   }
-                  return complete(result.to(command));
+                  return withFullHeader(result.to(command));
                 }));
   }
 
   /** Returns {@code response} with its revision-only header replaced by this node's full header. */
   @SuppressWarnings("unchecked") // A builder produces the message type that it came from.
-  <R extends Message> R complete(R response) {
+  <R extends Message> R withFullHeader(R response) {
     // Avoid reflection for common types, because it would load the whole schema before a node's
     // first response.
     if (response instanceof PutResponse put) {
@@ -132,9 +133,9 @@ final class NodeCalls {
    * Translates a failure into an etcd error. A code other than UNAVAILABLE is used only if the
    * request can never take effect.
    */
-  private static RuntimeException failure(Throwable failure, EtcdError ifGivenUp) {
-    if (failure instanceof EtcdException refused) {
-      return refused;
+  private static RuntimeException translateFailure(Throwable failure, EtcdError errorIfAbandoned) {
+    if (failure instanceof EtcdException e) {
+      return e;
     }
     if (!(failure instanceof DroppedException dropped)) {
       return new CompletionException(failure);
@@ -144,7 +145,7 @@ final class NodeCalls {
           case TOO_MANY_REQUESTS -> EtcdError.TOO_MANY_REQUESTS;
           case TOO_LARGE -> EtcdError.REQUEST_TOO_LARGE;
           case STOPPED -> EtcdError.STOPPED;
-          case GIVEN_UP -> dropped.isDefinite() ? EtcdError.NOT_LEADER : ifGivenUp;
+          case GIVEN_UP -> dropped.isDefinite() ? EtcdError.NOT_LEADER : errorIfAbandoned;
         };
     return error.exception();
   }

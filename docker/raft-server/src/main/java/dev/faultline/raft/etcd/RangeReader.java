@@ -49,14 +49,14 @@ record RangeReader(RangeRequest request) {
   }
 
   private List<KeyValue> select(KvView view, KeyRange range, long count) {
-    boolean isCutByKey =
+    boolean limitsInKeyOrder =
         request.getLimit() > 0
             && request.getSortOrder() == SortOrder.NONE
             && (request.getSortTarget() == SortTarget.KEY || !isFiltered());
-    long maxKeys = isCutByKey ? request.getLimit() : Long.MAX_VALUE;
+    long maxKeys = limitsInKeyOrder ? request.getLimit() : Long.MAX_VALUE;
     List<KeyValue> found = new ArrayList<>((int) Math.min(maxKeys, count));
     for (KeyValue keyValue : view.in(range)) {
-      if (passes(keyValue)) {
+      if (matchesFilters(keyValue)) {
         found.add(keyValue);
       }
       if (found.size() > maxKeys) {
@@ -69,7 +69,7 @@ record RangeReader(RangeRequest request) {
     return found;
   }
 
-  private boolean passes(KeyValue keyValue) {
+  private boolean matchesFilters(KeyValue keyValue) {
     return isWithin(
             keyValue.getModRevision(), request.getMinModRevision(), request.getMaxModRevision())
         && isWithin(

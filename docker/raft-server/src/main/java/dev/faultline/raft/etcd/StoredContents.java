@@ -31,7 +31,7 @@ final class StoredContents implements Iterable<byte[]> {
    * The first block, which holds the leases. They are mutable, so they are serialized at
    * construction.
    */
-  private final byte[] head;
+  private final byte[] firstBlock;
 
   StoredContents(KvSnapshot store, Leases leases, int maxBytes) {
     this.store = store;
@@ -40,12 +40,12 @@ final class StoredContents implements Iterable<byte[]> {
     for (Lease lease : leases.all()) {
       block.put(LEASE, List.of(), lease.id(), lease.ttlSeconds(), lease.renewalIndex());
     }
-    head = block.toBytes();
+    firstBlock = block.toBytes();
   }
 
   @Override
   public Iterator<byte[]> iterator() {
-    return Iterators.concat(Iterators.singletonIterator(head), store.blocks(maxBytes));
+    return Iterators.concat(Iterators.singletonIterator(firstBlock), store.blocks(maxBytes));
   }
 
   /**
@@ -54,22 +54,22 @@ final class StoredContents implements Iterable<byte[]> {
    */
   static KvSnapshot read(Iterable<byte[]> blocks, Leases leases) {
     var loader = new KvLoader();
-    boolean begun = false;
+    boolean versionRead = false;
     try {
       for (byte[] block : blocks) {
         var in = CodedInputStream.newInstance(block);
-        byte version = begun ? FORMAT_VERSION : in.readRawByte();
+        byte version = versionRead ? FORMAT_VERSION : in.readRawByte();
         if (version != FORMAT_VERSION) {
           throw new IllegalArgumentException(
               "a snapshot's contents have format %d, but this server reads %d"
                   .formatted(version, FORMAT_VERSION));
         }
-        begun = true;
+        versionRead = true;
         while (!in.isAtEnd()) {
           byte kind = in.readRawByte();
           if (kind == LEASE) {
             leases.grant(in.readUInt64(), in.readUInt64(), in.readUInt64());
-          } else if (!loader.take(kind, in)) {
+          } else if (!loader.readRecord(kind, in)) {
             throw new IllegalArgumentException("a snapshot has a record of unknown kind " + kind);
           }
         }

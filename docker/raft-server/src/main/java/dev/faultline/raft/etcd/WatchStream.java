@@ -79,7 +79,7 @@ public final class WatchStream implements KvStateMachine.Listener {
     ByteString key = request.getKey().isEmpty() ? MIN_KEY : request.getKey();
     KeyRange range = KeyRange.of(key, request.getRangeEnd());
     long revision = store.snapshot().revision();
-    long id = RecentFields.number(request, RecentFields.WATCH_ID);
+    long id = UnknownProtoFields.varint(request, UnknownProtoFields.WATCH_ID);
     if (request.getStartRevision() < 0) {
       refuse(EtcdError.COMPACTED.text());
       return;
@@ -149,13 +149,15 @@ public final class WatchStream implements KvStateMachine.Listener {
     Watcher watcher = watchers.get(id);
     while (watcher != null && watcher.nextRevision <= now.revision()) {
       if (watcher.nextRevision < now.compactedRevision()) {
-        watcher.nextRevision = Watcher.ENDED; // The watch keeps its ID until the client cancels it.
+        watcher.nextRevision =
+            Watcher.CANCELLED; // The watch keeps its ID until the client cancels it.
         client.send(
             response(id, 0).setCanceled(true).setCompactRevision(now.compactedRevision()).build());
       } else if (client.isReady()) {
         List<Event> events = watcher.advance(now);
         if (!events.isEmpty()) {
-          boolean inFragments = RecentFields.isSet(watcher.request, RecentFields.WATCH_FRAGMENT);
+          boolean inFragments =
+              UnknownProtoFields.isSet(watcher.request, UnknownProtoFields.WATCH_FRAGMENT);
           send(response(id, now.revision()).addAllEvents(events).build(), inFragments);
         }
       } else {
@@ -181,10 +183,10 @@ public final class WatchStream implements KvStateMachine.Listener {
   }
 
   @Override
-  public void intervalPassed() {
+  public void onProgressInterval() {
     long revision = store.snapshot().revision();
     watchers.forEach((id, watch) -> {
-      if (watch.wasQuiet() && watch.wantsProgress() && watch.isAt(revision)) {
+      if (watch.getAndResetIdle() && watch.wantsProgress() && watch.isAt(revision)) {
         client.send(response(id, revision).build());
       }
     });
@@ -196,23 +198,23 @@ public final class WatchStream implements KvStateMachine.Listener {
       client.send(whole);
       return;
     }
-    List<Event> part = new ArrayList<>();
+    List<Event> fragment = new ArrayList<>();
     int sizeBytes = 0;
     for (Event event : whole.getEventsList()) {
-      if (!part.isEmpty() && sizeBytes + event.getSerializedSize() >= fragmentBytes) {
+      if (!fragment.isEmpty() && sizeBytes + event.getSerializedSize() >= fragmentBytes) {
         client.send(
             whole.toBuilder()
                 .clearEvents()
-                .addAllEvents(part)
-                .setUnknownFields(RecentFields.flag(RecentFields.RESPONSE_FRAGMENT))
+                .addAllEvents(fragment)
+                .setUnknownFields(UnknownProtoFields.flag(UnknownProtoFields.RESPONSE_FRAGMENT))
                 .build());
-        part.clear();
+        fragment.clear();
         sizeBytes = 0;
       }
-      part.add(event);
+      fragment.add(event);
       sizeBytes += event.getSerializedSize();
     }
-    client.send(whole.toBuilder().clearEvents().addAllEvents(part).build());
+    client.send(whole.toBuilder().clearEvents().addAllEvents(fragment).build());
   }
 
   private WatchResponse.Builder response(long id, long revision) {
@@ -221,12 +223,12 @@ public final class WatchStream implements KvStateMachine.Listener {
 
   private static final class Watcher {
 
-    private static final long ENDED = Long.MAX_VALUE;
+    private static final long CANCELLED = Long.MAX_VALUE;
 
     private final KeyRange range;
     private final WatchCreateRequest request;
     private long nextRevision;
-    private boolean quiet = true;
+    private boolean idle = true;
 
     Watcher(KeyRange range, WatchCreateRequest request, long firstRevision) {
       this.range = range;
@@ -235,17 +237,17 @@ public final class WatchStream implements KvStateMachine.Listener {
     }
 
     boolean isAt(long revision) {
-      return nextRevision == revision + 1 || nextRevision == ENDED;
+      return nextRevision == revision + 1 || nextRevision == CANCELLED;
     }
 
     boolean wantsProgress() {
-      return request.getProgressNotify() && nextRevision != ENDED;
+      return request.getProgressNotify() && nextRevision != CANCELLED;
     }
 
-    boolean wasQuiet() {
-      boolean was = quiet;
-      quiet = true;
-      return was;
+    boolean getAndResetIdle() {
+      boolean wasIdle = idle;
+      idle = true;
+      return wasIdle;
     }
 
     /** Advances by one or more whole revisions, and returns their events that match this watch. */
@@ -255,7 +257,7 @@ public final class WatchStream implements KvStateMachine.Listener {
       nextRevision = 1 + (changes.isEmpty() ? nextRevision : changes.getLast().revision());
       List<Event> events =
           changes.stream().filter(this::matches).map(change -> event(change, store)).toList();
-      quiet &= events.isEmpty();
+      idle &= events.isEmpty();
       return events;
     }
 

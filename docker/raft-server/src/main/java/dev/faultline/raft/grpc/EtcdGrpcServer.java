@@ -39,9 +39,9 @@ public record EtcdGrpcServer(Server server, InetSocketAddress address) implement
 
   private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
 
-  /** Starts the server. {@code thread} runs all its work, and must outlive it. */
+  /** Starts the server. {@code eventLoop} runs all its work, and must outlive it. */
   public static EtcdGrpcServer start(
-      InetSocketAddress listen, EventLoop thread, EtcdService service, @Nullable Tls tls)
+      InetSocketAddress listen, EventLoop eventLoop, EtcdService service, @Nullable Tls tls)
       throws IOException {
     NettyServerBuilder builder = NettyServerBuilder.forAddress(listen);
     if (tls != null) {
@@ -49,14 +49,14 @@ public record EtcdGrpcServer(Server server, InetSocketAddress address) implement
     }
     Server server =
         builder
-            .bossEventLoopGroup(thread)
-            .workerEventLoopGroup(thread)
+            .bossEventLoopGroup(eventLoop)
+            .workerEventLoopGroup(eventLoop)
             .channelType(NioServerSocketChannel.class)
             .directExecutor()
             .maxInboundMessageSize(EtcdService.MAX_REQUEST_BYTES + OVERHEAD_BYTES)
             .permitKeepAliveTime(MIN_KEEPALIVE_MILLIS, TimeUnit.MILLISECONDS)
             .permitKeepAliveWithoutCalls(true)
-            .intercept(new LeaderDemand(service))
+            .intercept(new RequireLeaderInterceptor(service))
             .addServices(EtcdServices.of(service))
             .build()
             .start();
@@ -75,7 +75,7 @@ public record EtcdGrpcServer(Server server, InetSocketAddress address) implement
             ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
             ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
             ApplicationProtocolNames.HTTP_2),
-        tls.demandsCertificates() ? ClientAuth.REQUIRE : ClientAuth.NONE,
+        tls.requiresClientAuth() ? ClientAuth.REQUIRE : ClientAuth.NONE,
         null,
         false);
   }
@@ -98,7 +98,7 @@ public record EtcdGrpcServer(Server server, InetSocketAddress address) implement
    * one without a leader. New calls are rejected immediately if no leader is known, and streams are
    * closed once none has been known for a while.
    */
-  record LeaderDemand(EtcdService service) implements ServerInterceptor {
+  record RequireLeaderInterceptor(EtcdService service) implements ServerInterceptor {
 
     private static final Metadata.Key<String> HAS_LEADER =
         Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
@@ -116,9 +116,9 @@ public record EtcdGrpcServer(Server server, InetSocketAddress address) implement
       if (call.getMethodDescriptor().getType() == MethodType.UNARY) {
         return next.startCall(call, headers);
       }
-      var stream = new EndableCall<>(call);
-      Runnable forget = service.onceLeaderless(() -> stream.close(noLeader(), new Metadata()));
-      Context.current().addListener(unused -> forget.run(), Runnable::run);
+      var stream = new CloseableCall<>(call);
+      Runnable unregister = service.onLeaderLost(() -> stream.close(noLeader(), new Metadata()));
+      Context.current().addListener(unused -> unregister.run(), Runnable::run);
       return next.startCall(stream, headers);
     }
 
@@ -130,32 +130,32 @@ public record EtcdGrpcServer(Server server, InetSocketAddress address) implement
      * A call that can be closed without its service's knowledge. Anything that the service sends
      * afterward is discarded.
      */
-    private static final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    private static final class CloseableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-      private boolean ended;
+      private boolean closed;
 
-      EndableCall(ServerCall<Q, A> call) {
+      CloseableCall(ServerCall<Q, A> call) {
         super(call);
       }
 
       @Override
       public void sendHeaders(Metadata headers) {
-        if (!ended) {
+        if (!closed) {
           super.sendHeaders(headers);
         }
       }
 
       @Override
       public void sendMessage(A message) {
-        if (!ended) {
+        if (!closed) {
           super.sendMessage(message);
         }
       }
 
       @Override
       public void close(Status status, Metadata trailers) {
-        if (!ended) {
-          ended = true;
+        if (!closed) {
+          closed = true;
           super.close(status, trailers);
         }
       }

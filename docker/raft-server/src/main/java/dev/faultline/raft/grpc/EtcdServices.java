@@ -78,7 +78,7 @@ final class EtcdServices {
         unary(LIST_LEASES, unused -> leases.list()),
         streaming(
             LeaseGrpc.getLeaseKeepAliveMethod(),
-            client -> new AnsweredStream<>(client, leases::keepAlive)),
+            client -> new RequestResponseStream<>(client, leases::keepAlive)),
         unary(LockGrpc.getLockMethod(), request -> cancelledWithCall(concurrency.lock(request))),
         unary(LockGrpc.getUnlockMethod(), concurrency::unlock),
         unary(
@@ -114,10 +114,11 @@ final class EtcdServices {
   private static <Q, A> ServerMethodDefinition<Q, A> unary(
       MethodDescriptor<Q, A> method, Function<Q, CompletionStage<A>> service) {
     return ServerMethodDefinition.create(
-        method, ServerCalls.asyncUnaryCall((request, client) -> answer(request, client, service)));
+        method,
+        ServerCalls.asyncUnaryCall((request, client) -> handleUnary(request, client, service)));
   }
 
-  private static <Q, A> void answer(
+  private static <Q, A> void handleUnary(
       Q request, StreamObserver<A> client, Function<Q, CompletionStage<A>> service) {
     // With a cancel handler set, responding to a cancelled call does not throw.
     ((ServerCallStreamObserver<A>) client).setOnCancelHandler(() -> {});
@@ -131,9 +132,9 @@ final class EtcdServices {
     }
     service
         .apply(request)
-        .whenComplete((answer, failure) -> {
+        .whenComplete((response, failure) -> {
           if (failure == null) {
-            client.onNext(answer);
+            client.onNext(response);
             client.onCompleted();
           } else {
             client.onError(status(failure).asRuntimeException());
@@ -144,8 +145,8 @@ final class EtcdServices {
   static Status status(Throwable failure) {
     Throwable inner = failure.getCause();
     Throwable cause = failure instanceof CompletionException && inner != null ? inner : failure;
-    if (cause instanceof EtcdException refused) {
-      return refused.error().code().toStatus().withDescription(refused.error().text());
+    if (cause instanceof EtcdException etcdException) {
+      return etcdException.error().code().toStatus().withDescription(etcdException.error().text());
     }
     if (cause instanceof CancellationException) {
       return Status.CANCELLED;
@@ -163,17 +164,17 @@ final class EtcdServices {
             client -> service.apply((ServerCallStreamObserver<A>) client)));
   }
 
-  /** Cancels {@code answer} when the client cancels the current call. */
-  private static <A> CompletableFuture<A> cancelledWithCall(CompletableFuture<A> answer) {
-    Context.current().addListener(unused -> answer.cancel(false), Runnable::run);
-    return answer;
+  /** Cancels {@code response} when the client cancels the current call. */
+  private static <A> CompletableFuture<A> cancelledWithCall(CompletableFuture<A> response) {
+    Context.current().addListener(unused -> response.cancel(false), Runnable::run);
+    return response;
   }
 
   private static void observe(
       ConcurrencyService elections, LeaderRequest request, StreamObserver<LeaderResponse> client) {
     ((ServerCallStreamObserver<LeaderResponse>) client).setOnCancelHandler(() -> {});
-    Runnable end = elections.observe(request, client::onNext);
-    Context.current().addListener(unused -> end.run(), Runnable::run);
+    Runnable unsubscribe = elections.observe(request, client::onNext);
+    Context.current().addListener(unused -> unsubscribe.run(), Runnable::run);
   }
 
   private static StreamObserver<WatchRequest> watch(
@@ -215,15 +216,16 @@ final class EtcdServices {
   /**
    * A bidirectional stream that sends one response per request. The first failure ends the stream.
    */
-  private static final class AnsweredStream<Q, A> implements StreamObserver<Q> {
+  private static final class RequestResponseStream<Q, A> implements StreamObserver<Q> {
 
     private final StreamObserver<A> client;
     private final Function<Q, CompletionStage<A>> service;
-    private int unanswered;
+    private int pendingRequests;
     private boolean clientIsDone;
     private boolean ended;
 
-    AnsweredStream(ServerCallStreamObserver<A> client, Function<Q, CompletionStage<A>> service) {
+    RequestResponseStream(
+        ServerCallStreamObserver<A> client, Function<Q, CompletionStage<A>> service) {
       this.client = client;
       this.service = service;
       client.setOnCancelHandler(() -> ended = true);
@@ -231,11 +233,11 @@ final class EtcdServices {
 
     @Override
     public void onNext(Q request) {
-      unanswered++;
+      pendingRequests++;
       service
           .apply(request)
-          .whenComplete((answer, failure) -> {
-            unanswered--;
+          .whenComplete((response, failure) -> {
+            pendingRequests--;
             if (ended) {
               return;
             }
@@ -244,7 +246,7 @@ final class EtcdServices {
               client.onError(status(failure).asRuntimeException());
               return;
             }
-            client.onNext(answer);
+            client.onNext(response);
             endIfDone();
           });
     }
@@ -261,7 +263,7 @@ final class EtcdServices {
     }
 
     private void endIfDone() {
-      if (clientIsDone && unanswered == 0 && !ended) {
+      if (clientIsDone && pendingRequests == 0 && !ended) {
         ended = true;
         client.onCompleted();
       }

@@ -11,10 +11,10 @@ public final class BlockWriter {
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   final CodedOutputStream out = CodedOutputStream.newInstance(bytes);
 
-  public BlockWriter put(byte kind, List<ByteString> texts, long... numbers) {
+  public BlockWriter put(byte kind, List<ByteString> byteStrings, long... numbers) {
     try {
       out.write(kind);
-      for (ByteString text : texts) {
+      for (ByteString text : byteStrings) {
         out.writeBytesNoTag(text);
       }
       for (long number : numbers) {

@@ -69,7 +69,7 @@ record KeyTree(@Nullable Node root) {
   /** Returns the keys of a range in ascending order. */
   Iterable<KeyValue> in(KeyRange range) {
     if (!range.isOneKey()) {
-      return () -> new Walk(root, range);
+      return () -> new RangeIterator(root, range);
     }
     // Fast path for the common single-key range, with a third of the comparisons.
     KeyValue only = get(range.from());
@@ -124,12 +124,12 @@ record KeyTree(@Nullable Node root) {
     if (right == null) {
       return left;
     }
-    KeyValue least = least(right);
-    return balanced(left, least, delete(right, least.getKey()));
+    KeyValue min = min(right);
+    return balanced(left, min, delete(right, min.getKey()));
   }
 
-  private static KeyValue least(Node node) {
-    return node.left == null ? node.entry : least(node.left);
+  private static KeyValue min(Node node) {
+    return node.left == null ? node.entry : min(node.left);
   }
 
   /**
@@ -177,14 +177,14 @@ record KeyTree(@Nullable Node root) {
     return node == null ? 0 : node.size;
   }
 
-  private static final class Walk extends AbstractIterator<KeyValue> {
+  private static final class RangeIterator extends AbstractIterator<KeyValue> {
 
     private final @Nullable ByteString end;
 
     /** The traversal stack: the next node, and its ancestors that are yet to be visited. */
     private final Deque<Node> path = new ArrayDeque<>();
 
-    Walk(@Nullable Node root, KeyRange range) {
+    RangeIterator(@Nullable Node root, KeyRange range) {
       end = range.to();
       Node node = root;
       while (node != null) {

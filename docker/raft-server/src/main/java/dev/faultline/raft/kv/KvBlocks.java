@@ -29,8 +29,8 @@ final class KvBlocks extends AbstractIterator<byte[]> {
     changes =
         Stream.iterate(
                 store.changesFrom(oldest.revision()),
-                some -> !some.isEmpty(),
-                some -> store.changesFrom(some.getLast().revision() + 1))
+                batch -> !batch.isEmpty(),
+                batch -> store.changesFrom(batch.getLast().revision() + 1))
             .flatMap(List::stream)
             .iterator();
   }

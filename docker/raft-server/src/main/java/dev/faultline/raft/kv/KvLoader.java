@@ -27,30 +27,30 @@ public final class KvLoader {
   private KeyTree tree = KeyTree.EMPTY;
   private long sizeBytes;
   private @Nullable Change newest;
-  private Past past = Past.NONE;
+  private KvHistory history = KvHistory.NONE;
 
   /**
    * The transaction that collects the changes of the current revision, once that is past the
    * oldest.
    */
-  private @Nullable KvTransaction later;
+  private @Nullable KvTransaction transaction;
 
   /**
    * Reads a record whose kind byte has already been consumed. Returns false if the kind is not one
    * of the store's.
    */
-  public boolean take(byte kind, CodedInputStream in) throws IOException {
+  public boolean readRecord(byte kind, CodedInputStream in) throws IOException {
     switch (kind) {
       case STORE -> {
         oldest = in.readUInt64();
-        past = new Past(in.readUInt64(), List.of());
+        history = new KvHistory(in.readUInt64(), List.of());
       }
       case KEY -> {
         KeyValue entry = keyValue(in);
         tree = tree.with(entry);
         sizeBytes += KvView.sizeBytes(entry);
       }
-      case CHANGE -> change(keyValue(in));
+      case CHANGE -> applyChange(keyValue(in));
       default -> {
         return false;
       }
@@ -69,19 +69,21 @@ public final class KvLoader {
         .build();
   }
 
-  private void change(KeyValue now) {
+  private void applyChange(KeyValue now) {
     if (now.getModRevision() == oldest) {
       // The tree already includes this change, and its previous value is never needed.
       newest = new Change(now, null, newest);
       return;
     }
-    if (later == null || later.revision() < now.getModRevision()) {
-      later = store().begin();
+    if (transaction == null || transaction.revision() < now.getModRevision()) {
+      transaction = store().begin();
     }
-    later.write(now, later.get(now.getKey()));
+    transaction.write(now, transaction.get(now.getKey()));
   }
 
   public KvSnapshot store() {
-    return later == null ? KvSnapshot.of(oldest, tree, sizeBytes, newest, past) : later.end();
+    return transaction == null
+        ? KvSnapshot.of(oldest, tree, sizeBytes, newest, history)
+        : transaction.end();
   }
 }

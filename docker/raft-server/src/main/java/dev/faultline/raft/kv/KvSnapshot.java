@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
  * @param newest the latest change since the last checkpoint (milestone), or null if there is none
  */
 public record KvSnapshot(
-    long revision, KeyTree tree, long sizeBytes, @Nullable Change newest, Past past)
+    long revision, KeyTree tree, long sizeBytes, @Nullable Change newest, KvHistory history)
     implements KvView {
 
   /** The empty store. As in etcd, its revision is 1. */
-  public static final KvSnapshot EMPTY = new KvSnapshot(1, KeyTree.EMPTY, 0, null, Past.NONE);
+  public static final KvSnapshot EMPTY = new KvSnapshot(1, KeyTree.EMPTY, 0, null, KvHistory.NONE);
 
   /** Returns the store after a revision, and records it as a checkpoint if one is due. */
   static KvSnapshot of(
-      long revision, KeyTree tree, long sizeBytes, @Nullable Change newest, Past past) {
-    if (newest == null || !past.isDue(revision)) {
-      return new KvSnapshot(revision, tree, sizeBytes, newest, past);
+      long revision, KeyTree tree, long sizeBytes, @Nullable Change newest, KvHistory history) {
+    if (newest == null || !history.isCheckpointDue(revision)) {
+      return new KvSnapshot(revision, tree, sizeBytes, newest, history);
     }
-    var milestone = new KvSnapshot(revision, tree, sizeBytes, newest, Past.NONE);
-    return new KvSnapshot(revision, tree, sizeBytes, null, past.with(milestone));
+    var checkpoint = new KvSnapshot(revision, tree, sizeBytes, newest, KvHistory.NONE);
+    return new KvSnapshot(revision, tree, sizeBytes, null, history.with(checkpoint));
   }
 
   public KvTransaction begin() {
@@ -37,11 +37,11 @@ public record KvSnapshot(
    * has been none.
    */
   public long compactedRevision() {
-    return past.compacted();
+    return history.compactedRevision();
   }
 
   public long oldestRevision() {
-    return Math.max(1, past.compacted());
+    return Math.max(1, history.compactedRevision());
   }
 
   public Iterator<byte[]> blocks(int maxBytes) {
@@ -49,45 +49,46 @@ public record KvSnapshot(
   }
 
   public KvSnapshot compacted(long oldest) {
-    if (oldest <= past.compacted() || oldest > revision) {
+    if (oldest <= history.compactedRevision() || oldest > revision) {
       throw new IllegalArgumentException(
-          "cannot compact %d..%d at %d".formatted(past.compacted(), revision, oldest));
+          "cannot compact %d..%d at %d".formatted(history.compactedRevision(), revision, oldest));
     }
-    List<KvSnapshot> retained = new ArrayList<>(past.from(oldest));
+    List<KvSnapshot> retained = new ArrayList<>(history.from(oldest));
     if (retained.isEmpty()) {
-      return knowingChangesFrom(oldest, new Past(oldest, retained));
+      return retainingChangesFrom(oldest, new KvHistory(oldest, retained));
     }
-    retained.set(0, retained.getFirst().knowingChangesFrom(oldest, Past.NONE));
-    return new KvSnapshot(revision, tree, sizeBytes, newest, new Past(oldest, retained));
+    retained.set(0, retained.getFirst().retainingChangesFrom(oldest, KvHistory.NONE));
+    return new KvSnapshot(revision, tree, sizeBytes, newest, new KvHistory(oldest, retained));
   }
 
-  private KvSnapshot knowingChangesFrom(long oldest, Past retained) {
+  private KvSnapshot retainingChangesFrom(long oldest, KvHistory retained) {
     return new KvSnapshot(revision, tree, sizeBytes, Change.since(newest, oldest), retained);
   }
 
   /**
    * Returns the store as of an earlier revision, which must be neither compacted nor in the future.
    */
-  public KvSnapshot at(long earlier) {
-    if (earlier == revision) {
+  public KvSnapshot at(long targetRevision) {
+    if (targetRevision == revision) {
       return this;
     }
-    if (earlier < past.compacted() || earlier > revision) {
+    if (targetRevision < history.compactedRevision() || targetRevision > revision) {
       throw new IllegalArgumentException(
-          "%d is not within %d..%d".formatted(earlier, past.compacted(), revision));
+          "%d is not within %d..%d"
+              .formatted(targetRevision, history.compactedRevision(), revision));
     }
-    KvSnapshot from = milestone(earlier);
-    KeyTree then = from.tree;
-    long sizeThen = from.sizeBytes;
+    KvSnapshot from = checkpointAtOrAfter(targetRevision);
+    KeyTree oldTree = from.tree;
+    long oldSizeBytes = from.sizeBytes;
     for (Change change = from.newest;
-        change != null && change.revision() > earlier;
+        change != null && change.revision() > targetRevision;
         change = change.previous()) {
       KeyValue before = change.before();
-      KeyValue after = then.get(change.now().getKey());
-      then = before == null ? then.without(change.now().getKey()) : then.with(before);
-      sizeThen += KvView.sizeBytes(before) - KvView.sizeBytes(after);
+      KeyValue after = oldTree.get(change.now().getKey());
+      oldTree = before == null ? oldTree.without(change.now().getKey()) : oldTree.with(before);
+      oldSizeBytes += KvView.sizeBytes(before) - KvView.sizeBytes(after);
     }
-    return new KvSnapshot(earlier, then, sizeThen, null, Past.NONE);
+    return new KvSnapshot(targetRevision, oldTree, oldSizeBytes, null, KvHistory.NONE);
   }
 
   /**
@@ -100,7 +101,7 @@ public record KvSnapshot(
       newestRevision = Math.max(newestRevision, key.getModRevision());
     }
     return new KvSnapshot(
-        newestRevision, tree, sizeBytes, null, new Past(newestRevision, List.of()));
+        newestRevision, tree, sizeBytes, null, new KvHistory(newestRevision, List.of()));
   }
 
   /**
@@ -109,14 +110,14 @@ public record KvSnapshot(
    * that recent.
    */
   public List<Change> changesFrom(long first) {
-    return Change.ascending(milestone(first).newest, first);
+    return Change.ascending(checkpointAtOrAfter(first).newest, first);
   }
 
   /**
    * Returns the first checkpoint at or after {@code revision}, or this snapshot if there is none.
    */
-  private KvSnapshot milestone(long revision) {
-    List<KvSnapshot> milestones = past.from(revision);
-    return milestones.isEmpty() ? this : milestones.getFirst();
+  private KvSnapshot checkpointAtOrAfter(long revision) {
+    List<KvSnapshot> checkpoints = history.from(revision);
+    return checkpoints.isEmpty() ? this : checkpoints.getFirst();
   }
 }

@@ -59,9 +59,9 @@ public final class KvTransaction implements KvView {
   public List<KeyValue> deleteRange(KeyRange range) {
     long revision = start.revision() + 1;
     List<KeyValue> deleted = new ArrayList<>();
-    for (KeyValue gone : tree.in(range)) {
-      deleted.add(gone);
-      write(KeyValue.newBuilder().setKey(gone.getKey()).setModRevision(revision).build(), gone);
+    for (KeyValue entry : tree.in(range)) {
+      deleted.add(entry);
+      write(KeyValue.newBuilder().setKey(entry.getKey()).setModRevision(revision).build(), entry);
     }
     return deleted;
   }
@@ -82,6 +82,6 @@ public final class KvTransaction implements KvView {
   }
 
   public KvSnapshot end() {
-    return written ? KvSnapshot.of(revision(), tree, sizeBytes, newest, start.past()) : start;
+    return written ? KvSnapshot.of(revision(), tree, sizeBytes, newest, start.history()) : start;
   }
 }

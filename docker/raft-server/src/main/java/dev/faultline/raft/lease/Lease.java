@@ -45,7 +45,7 @@ public final class Lease {
     return renewalIndex;
   }
 
-  void renewed(long index, long nowNanos) {
+  void renew(long index, long nowNanos) {
     renewalIndex = index;
     renewedNanos = nowNanos;
     retryNanos = Long.MIN_VALUE;

@@ -59,7 +59,7 @@ public final class Leases {
   public void renew(long id, long index) {
     Lease lease = leases.get(id);
     if (lease != null) {
-      lease.renewed(index, nowNanos);
+      lease.renew(index, nowNanos);
     }
   }
 
@@ -144,16 +144,16 @@ public final class Leases {
     if (!hasStarted) {
       hasStarted = true;
       // Existing leases were restored from a snapshot before the time was known.
-      leases.values().forEach(lease -> lease.renewed(lease.renewalIndex, stepNanos));
+      leases.values().forEach(lease -> lease.renew(lease.renewalIndex, stepNanos));
       deadlineNanos = stepNanos;
     }
     if (leases.isEmpty()) {
       deadlineNanos = Long.MAX_VALUE;
       return List.of();
     }
-    ConsensusStatus standing = status.get();
-    if (standing.leader() != null && standing.term() != leaderTerm) {
-      leaderTerm = standing.term();
+    ConsensusStatus currentStatus = status.get();
+    if (currentStatus.leader() != null && currentStatus.term() != leaderTerm) {
+      leaderTerm = currentStatus.term();
       leaderSinceNanos = nowNanos;
       deadlineNanos = nowNanos;
     }
@@ -161,7 +161,7 @@ public final class Leases {
       return List.of();
     }
     deadlineNanos = Long.MAX_VALUE;
-    return standing.role() == Role.LEADER || expiresOnFollowers ? expired() : List.of();
+    return currentStatus.role() == Role.LEADER || expiresOnFollowers ? expired() : List.of();
   }
 
   private List<Lease> expired() {

@@ -24,10 +24,10 @@ public final class DiskDirectory implements LogDirectory {
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskDirectory.class);
 
-  private static final int ROOM_BYTES = 64 << 10;
+  private static final int PREALLOCATION_BYTES = 64 << 10;
 
   @FunctionalInterface
-  interface NameSync {
+  interface DirectorySyncer {
 
     /**
      * Syncs a directory. A created or renamed file is guaranteed to survive a crash only after this
@@ -44,7 +44,7 @@ public final class DiskDirectory implements LogDirectory {
    */
   private final FileChannel lock;
 
-  private LongConsumer syncNanos = unused -> {};
+  private LongConsumer syncTimer = unused -> {};
   private Duration syncDelay = Duration.ZERO;
 
   private DiskDirectory(Path path, FileChannel lock) {
@@ -53,12 +53,12 @@ public final class DiskDirectory implements LogDirectory {
   }
 
   public static DiskDirectory open(Path path) throws IOException {
-    return open(path, DiskDirectory::syncNames);
+    return open(path, DiskDirectory::syncDirectory);
   }
 
-  static DiskDirectory open(Path path, NameSync names) throws IOException {
+  static DiskDirectory open(Path path, DirectorySyncer syncer) throws IOException {
     try {
-      create(path.toAbsolutePath(), names);
+      create(path.toAbsolutePath(), syncer);
       return new DiskDirectory(path, lock(path));
     } catch (StorageException e) {
       throw e;
@@ -96,17 +96,17 @@ public final class DiskDirectory implements LogDirectory {
             .formatted(directory));
   }
 
-  public DiskDirectory timed(LongConsumer newSyncNanos) {
-    syncNanos = newSyncNanos;
+  public DiskDirectory withSyncTimer(LongConsumer timer) {
+    syncTimer = timer;
     return this;
   }
 
   @Override
-  public LogDirectory withSyncListener(Runnable synced) {
-    return timed(unused -> synced.run());
+  public LogDirectory withSyncListener(Runnable listener) {
+    return withSyncTimer(unused -> listener.run());
   }
 
-  public DiskDirectory slowed(Duration delay) {
+  public DiskDirectory withSyncDelay(Duration delay) {
     syncDelay = delay;
     return this;
   }
@@ -116,7 +116,7 @@ public final class DiskDirectory implements LogDirectory {
    * start may have created it and crashed before syncing it. A failure to sync an existing level is
    * ignored, because this server cannot have created a directory that it may not open.
    */
-  private static void create(Path directory, NameSync names) throws IOException {
+  private static void create(Path directory, DirectorySyncer syncer) throws IOException {
     Path existing = directory;
     while (existing != null && !Files.exists(existing)) {
       existing = existing.getParent();
@@ -125,23 +125,23 @@ public final class DiskDirectory implements LogDirectory {
     Path level = directory;
     for (Path parent = level.getParent(); parent != null; parent = level.getParent()) {
       if (existing != null && existing.startsWith(level)) {
-        trySync(parent, names);
+        trySync(parent, syncer);
       } else {
-        names.sync(parent);
+        syncer.sync(parent);
       }
       level = parent;
     }
   }
 
-  private static void trySync(Path directory, NameSync names) {
+  private static void trySync(Path directory, DirectorySyncer syncer) {
     try {
-      names.sync(directory);
+      syncer.sync(directory);
     } catch (IOException e) {
       LOG.debug("{} is not synced: {}", directory, e.toString());
     }
   }
 
-  private static void syncNames(Path directory) throws IOException {
+  private static void syncDirectory(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
@@ -153,7 +153,7 @@ public final class DiskDirectory implements LogDirectory {
   }
 
   @Override
-  public List<String> names() throws IOException {
+  public List<String> fileNames() throws IOException {
     try (Stream<Path> files = Files.list(path)) {
       return files.map(file -> file.getFileName().toString()).toList();
     }
@@ -189,7 +189,7 @@ public final class DiskDirectory implements LogDirectory {
 
   @Override
   public void sync() throws IOException {
-    syncNames(path);
+    syncDirectory(path);
   }
 
   @Override
@@ -217,7 +217,7 @@ public final class DiskDirectory implements LogDirectory {
 
     /** Returns a direct buffer, because the JDK copies a heap buffer before each write. */
     @Override
-    public ByteBuffer memory(int capacityBytes) {
+    public ByteBuffer allocateBuffer(int capacityBytes) {
       return ByteBuffer.allocateDirect(capacityBytes);
     }
 
@@ -233,9 +233,9 @@ public final class DiskDirectory implements LogDirectory {
      * Preallocates zeros, because a sync after a change of file size must also write that metadata.
      */
     @Override
-    public long makeRoom(long offset) throws IOException {
-      write(ByteBuffer.allocate(ROOM_BYTES), offset);
-      return offset + ROOM_BYTES;
+    public long preallocate(long offset) throws IOException {
+      write(ByteBuffer.allocate(PREALLOCATION_BYTES), offset);
+      return offset + PREALLOCATION_BYTES;
     }
 
     @Override
@@ -256,7 +256,7 @@ public final class DiskDirectory implements LogDirectory {
           throw new ClosedByInterruptException(); // As an interrupted sync would.
         }
       }
-      syncNanos.accept(System.nanoTime() - startNanos);
+      syncTimer.accept(System.nanoTime() - startNanos);
     }
 
     @Override

@@ -16,7 +16,7 @@ public interface LogDirectory extends AutoCloseable {
 
   Path path();
 
-  List<String> names() throws IOException;
+  List<String> fileNames() throws IOException;
 
   /** Creates and opens an empty file, replacing any existing file of that name. */
   LogFile create(String name) throws IOException;
@@ -34,9 +34,9 @@ public interface LogDirectory extends AutoCloseable {
   void sync() throws IOException;
 
   /**
-   * Registers {@code synced} to run after every subsequent file sync, and returns this directory.
+   * Registers {@code listener} to run after every subsequent file sync, and returns this directory.
    */
-  LogDirectory withSyncListener(Runnable synced);
+  LogDirectory withSyncListener(Runnable listener);
 
   /** Releases the directory for use by others. Idempotent. Does not close any open files. */
   @Override

@@ -14,7 +14,7 @@ public interface LogFile extends AutoCloseable {
   int read(ByteBuffer target, long offset) throws IOException;
 
   /** Allocates a buffer of the kind that this file writes most efficiently. */
-  default ByteBuffer memory(int capacityBytes) {
+  default ByteBuffer allocateBuffer(int capacityBytes) {
     return ByteBuffer.allocate(capacityBytes);
   }
 
@@ -25,7 +25,7 @@ public interface LogFile extends AutoCloseable {
    * Preallocates zeros after {@code offset}, the end of the file, if that makes syncs faster.
    * Returns the new file size.
    */
-  default long makeRoom(long offset) throws IOException {
+  default long preallocate(long offset) throws IOException {
     return offset;
   }
 

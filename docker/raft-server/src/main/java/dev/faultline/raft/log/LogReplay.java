@@ -32,8 +32,8 @@ final class LogReplay extends EntryLog {
   }
 
   BootState boot() {
-    long begun = incarnation == 0 ? firstIncarnation : incarnation + 1;
-    return new BootState(state, snapshot, entries, begun);
+    long nextIncarnation = incarnation == 0 ? firstIncarnation : incarnation + 1;
+    return new BootState(state, snapshot, entries, nextIncarnation);
   }
 
   /**
@@ -50,16 +50,16 @@ final class LogReplay extends EntryLog {
    * that conflict were never committed.
    */
   private boolean continueFrom(long index, long term) {
-    boolean leadsThere = matches(index, term);
-    if (!leadsThere) {
+    boolean isMatch = matches(index, term);
+    if (!isMatch) {
       restart(index, term);
     }
-    return leadsThere;
+    return isMatch;
   }
 
-  void take(LogRecord record, Path file, long offset) throws IOException {
+  void apply(LogRecord record, Path file, long offset) throws IOException {
     switch (record) {
-      case LogRecord.Boot boot -> takeBoot(boot, file, offset);
+      case LogRecord.Boot boot -> applyBoot(boot, file, offset);
       case LogRecord.State(DurableState next) -> {
         if (next.term() < state.term()) {
           throw new CorruptLogException(
@@ -67,7 +67,7 @@ final class LogReplay extends EntryLog {
         }
         state = next;
       }
-      case LogRecord.Append(Entry entry) -> takeEntry(entry, file, offset);
+      case LogRecord.Append(Entry entry) -> applyEntry(entry, file, offset);
       case LogRecord.Start(long index, long term) -> {
         if (continueFrom(index, term)) {
           truncateFrom(index + 1);
@@ -76,7 +76,7 @@ final class LogReplay extends EntryLog {
     }
   }
 
-  private void takeBoot(LogRecord.Boot boot, Path file, long offset) throws IOException {
+  private void applyBoot(LogRecord.Boot boot, Path file, long offset) throws IOException {
     if (!boot.node().equals(self)) {
       throw new StorageException(
           "the data directory %s belongs to node %s, not to %s; give every node a directory of its own"
@@ -89,7 +89,7 @@ final class LogReplay extends EntryLog {
     incarnation = boot.incarnation();
   }
 
-  private void takeEntry(Entry entry, Path file, long offset) throws IOException {
+  private void applyEntry(Entry entry, Path file, long offset) throws IOException {
     if (entry.index() < 1 || entry.index() > lastIndex() + 1) {
       throw new CorruptLogException(
           file, offset, "entry %d, but the log ends at %d".formatted(entry.index(), lastIndex()));

@@ -90,7 +90,7 @@ public final class LogStorage implements AutoCloseable {
   private @Nullable SnapshotWriter snapshotWriter;
 
   /** The growth of the log since the last snapshot chunk was written. */
-  private long grownBytes;
+  private long logGrowthBytes;
 
   /** The index of the newest durable snapshot. */
   private long snapshotIndex;
@@ -128,7 +128,7 @@ public final class LogStorage implements AutoCloseable {
     SegmentWriter last = segments.replay(replay);
     Snapshot snapshot = snapshots.newest(replay.previousIndex());
     if (snapshot == null && replay.previousIndex() > 0) {
-      throw segments.beginningMissing(replay.previousIndex());
+      throw segments.missingPrefixError(replay.previousIndex());
     }
     boolean logContinuesSnapshot = snapshot == null || replay.continueFrom(snapshot);
     BootState boot = replay.boot();
@@ -146,8 +146,8 @@ public final class LogStorage implements AutoCloseable {
       }
     }
     this.snapshotIndex = snapshot == null ? 0 : snapshot.index();
-    snapshots.keepOnly(snapshot);
-    segments.removeLeftOver();
+    snapshots.deleteAllExcept(snapshot);
+    segments.deleteSkippedSegments();
     this.flushedNanos = clockNanos.getAsLong();
   }
 
@@ -284,7 +284,7 @@ public final class LogStorage implements AutoCloseable {
     }
     long before = writer.sizeBytes();
     writer.append(group);
-    grownBytes += writer.sizeBytes() - before;
+    logGrowthBytes += writer.sizeBytes() - before;
     for (LogRecord record : group) {
       switch (record) {
         case LogRecord.State(DurableState durable) -> state = durable;
@@ -308,20 +308,20 @@ public final class LogStorage implements AutoCloseable {
     writer.finish();
     writer = segments.create(preamble(), written.index());
     preambleBytes = writer.sizeBytes();
-    grownBytes += preambleBytes;
+    logGrowthBytes += preambleBytes;
   }
 
   /** Replaces the whole log with a snapshot received from another node. */
   private void installSnapshot(Snapshot snapshot) throws IOException {
     abortSnapshot(); // A local snapshot in progress covers fewer entries.
     snapshotWriter = snapshots.begin(snapshot);
-    while (snapshotWriter.writeMore(0)) {}
+    while (snapshotWriter.writeNextChunk(0)) {}
     finish(snapshotWriter, snapshot);
     snapshotWriter = null;
     written = new LogRecord.Start(snapshot.index(), snapshot.term());
     lastIndex = written.index();
     dropUpTo(lastIndex);
-    snapshots.keepOnly(snapshot);
+    snapshots.deleteAllExcept(snapshot);
   }
 
   /**
@@ -334,10 +334,10 @@ public final class LogStorage implements AutoCloseable {
    * write load, the log therefore grows by at most the snapshot's size before the snapshot is
    * complete.
    */
-  public boolean compactMore(Compaction wanted) throws IOException {
+  public boolean continueCompaction(Compaction requested) throws IOException {
     checkNotFailed();
     try {
-      return compactionStep(wanted);
+      return compactionStep(requested);
     } catch (IOException e) {
       fail(e);
       return false;
@@ -348,29 +348,29 @@ public final class LogStorage implements AutoCloseable {
    * Writes a chunk of the snapshot, and renames the file after the last one. The following call,
    * when the rename is durable, deletes the files that the snapshot replaces.
    */
-  private boolean compactionStep(Compaction wanted) throws IOException {
-    if (!wanted.equals(compaction)) {
-      if (wanted.snapshot().index() <= snapshotIndex) {
+  private boolean compactionStep(Compaction requested) throws IOException {
+    if (!requested.equals(compaction)) {
+      if (requested.snapshot().index() <= snapshotIndex) {
         return false;
       }
       abortSnapshot();
-      snapshotWriter = snapshots.begin(wanted.snapshot());
-      compaction = wanted;
-      grownBytes = 0;
+      snapshotWriter = snapshots.begin(requested.snapshot());
+      compaction = requested;
+      logGrowthBytes = 0;
       if (!policy.keeps(Rule.KEEP_LOG_FOR_SNAPSHOT)) {
-        dropUpTo(wanted.index());
+        dropUpTo(requested.index());
       }
     }
     if (snapshotWriter == null) {
-      dropUpTo(wanted.index());
-      snapshots.keepOnly(wanted.snapshot());
+      dropUpTo(requested.index());
+      snapshots.deleteAllExcept(requested.snapshot());
       compaction = null;
       return false;
     }
-    boolean more = snapshotWriter.writeMore(grownBytes);
-    grownBytes = 0;
+    boolean more = snapshotWriter.writeNextChunk(logGrowthBytes);
+    logGrowthBytes = 0;
     if (!more) {
-      finish(snapshotWriter, wanted.snapshot());
+      finish(snapshotWriter, requested.snapshot());
       snapshotWriter = null;
     }
     return true;

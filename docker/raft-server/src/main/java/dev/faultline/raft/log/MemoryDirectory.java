@@ -20,21 +20,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory log directory that simulates a slow disk. Synced data becomes durable only at the
- * next {@link #reachPlatter}, and a crash before that tears the write at a random point. The
- * directory holds at most {@value #MAX_FILES} files, of which {@value #MAX_OPEN} can be open at
- * once. A log needs only a few, so a leak fails as it would on a real machine, but sooner.
+ * next {@link #completeSyncs}, and a crash before that tears the write at a random point. The
+ * directory holds at most {@value #MAX_FILES} files, of which {@value #MAX_OPEN_FILES} can be open
+ * at once. A log needs only a few, so a leak fails as it would on a real machine, but sooner.
  */
 public final class MemoryDirectory implements LogDirectory {
 
   private static final int MAX_FILES = 10_000;
-  private static final int MAX_OPEN = 100;
+  private static final int MAX_OPEN_FILES = 100;
   private static final Pattern NUMBER = Pattern.compile("\\d+");
 
   private final Path path;
   private Map<String, Content> names = new TreeMap<>();
-  private Map<String, Content> durableNames = new TreeMap<>();
+  private Map<String, Content> durableEntries = new TreeMap<>();
   private final List<Content> synced = new ArrayList<>();
-  private boolean namesSynced;
+  private boolean directorySynced;
   private @Nullable String writeError;
   private @Nullable String syncError;
   private int syncs;
@@ -45,7 +45,7 @@ public final class MemoryDirectory implements LogDirectory {
    * The directory entries after each unsynced change, in order. Recorded only while a change
    * listener is set.
    */
-  private final List<Map<String, Content>> changedNames = new ArrayList<>();
+  private final List<Map<String, Content>> unsyncedListings = new ArrayList<>();
 
   /** The open files. A crash closes all of them. */
   private Set<OpenFile> open = new HashSet<>(); // Never iterated, so its order is irrelevant.
@@ -79,7 +79,7 @@ public final class MemoryDirectory implements LogDirectory {
   /**
    * Sets a listener that is called after each change to a file or directory entry, with a
    * description of the change. The listener may throw to simulate a power failure at that point.
-   * While it is set, a sync takes effect without waiting for {@link #reachPlatter}, and a crash
+   * While it is set, a sync takes effect without waiting for {@link #completeSyncs}, and a crash
    * keeps a prefix of the unsynced directory changes.
    *
    * @param listener the listener, or null to remove it
@@ -88,37 +88,37 @@ public final class MemoryDirectory implements LogDirectory {
     onChange = listener;
   }
 
-  private void nameChanged(String kind, String name) {
+  private void onEntryChanged(String kind, String name) {
     if (onChange != null) {
-      changedNames.add(new TreeMap<>(names));
-      changed(kind, name);
+      unsyncedListings.add(new TreeMap<>(names));
+      notifyChange(kind, name);
     }
   }
 
-  private void changed(String kind, String name) {
+  private void notifyChange(String kind, String name) {
     if (onChange != null) {
       onChange.accept(kind + " " + NUMBER.matcher(name).replaceAll("#"));
     }
   }
 
-  public void reachPlatter() {
-    synced.forEach(Content::reachPlatter);
+  public void completeSyncs() {
+    synced.forEach(Content::makeDurable);
     synced.clear();
-    if (namesSynced) {
-      persistNames();
+    if (directorySynced) {
+      persistEntries();
     }
   }
 
-  private void persistNames() {
-    durableNames = new TreeMap<>(names);
-    namesSynced = false;
-    changedNames.clear();
+  private void persistEntries() {
+    durableEntries = new TreeMap<>(names);
+    directorySynced = false;
+    unsyncedListings.clear();
   }
 
   /** Discards all contents, as if the disk were replaced. No file may be open. */
   public void erase() {
     names = new TreeMap<>();
-    persistNames();
+    persistEntries();
     synced.clear();
     damaged = null;
   }
@@ -127,13 +127,13 @@ public final class MemoryDirectory implements LogDirectory {
    * Simulates a crash, which discards everything that is not durable except a random prefix of the
    * pending writes to each file.
    */
-  public void crash(RandomGenerator torn) {
+  public void crash(RandomGenerator random) {
     open = new HashSet<>();
     synced.clear();
-    int survivors = changedNames.isEmpty() ? 0 : torn.nextInt(changedNames.size() + 1);
-    names = survivors == 0 ? new TreeMap<>(durableNames) : changedNames.get(survivors - 1);
-    persistNames();
-    names.values().forEach(content -> content.crash(torn));
+    int survivors = unsyncedListings.isEmpty() ? 0 : random.nextInt(unsyncedListings.size() + 1);
+    names = survivors == 0 ? new TreeMap<>(durableEntries) : unsyncedListings.get(survivors - 1);
+    persistEntries();
+    names.values().forEach(content -> content.crash(random));
   }
 
   /**
@@ -146,9 +146,9 @@ public final class MemoryDirectory implements LogDirectory {
   public Optional<FlippedBit> damage(RandomGenerator random, Predicate<String> files) {
     for (Map.Entry<String, Content> file : names.entrySet()) {
       Content content = file.getValue();
-      if (damaged == null && content.provenBytes > 0 && files.test(file.getKey())) {
+      if (damaged == null && content.corruptibleBytes > 0 && files.test(file.getKey())) {
         damaged = content;
-        damagedAt = random.nextInt(content.provenBytes);
+        damagedAt = random.nextInt(content.corruptibleBytes);
         damagedBit = 1 << random.nextInt(Byte.SIZE);
         content.flip(damagedAt, damagedBit);
         return Optional.of(new FlippedBit(file.getKey(), damagedAt));
@@ -178,7 +178,7 @@ public final class MemoryDirectory implements LogDirectory {
   }
 
   @Override
-  public List<String> names() {
+  public List<String> fileNames() {
     return List.copyOf(names.keySet());
   }
 
@@ -196,12 +196,12 @@ public final class MemoryDirectory implements LogDirectory {
     }
     Content content = new Content();
     names.put(name, content);
-    nameChanged("create", name);
-    return opened(name, content);
+    onEntryChanged("create", name);
+    return newHandle(name, content);
   }
 
-  private LogFile opened(String name, Content content) throws IOException {
-    if (open.size() >= MAX_OPEN) {
+  private LogFile newHandle(String name, Content content) throws IOException {
+    if (open.size() >= MAX_OPEN_FILES) {
       throw new IOException("Too many open files: " + open.size());
     }
     OpenFile file = new OpenFile(name, content);
@@ -211,7 +211,7 @@ public final class MemoryDirectory implements LogDirectory {
 
   @Override
   public LogFile open(String name) throws IOException {
-    return opened(name, content(name));
+    return newHandle(name, content(name));
   }
 
   private Content content(String name) throws FileNotFoundException {
@@ -226,21 +226,21 @@ public final class MemoryDirectory implements LogDirectory {
   public void rename(String from, String to) throws FileNotFoundException {
     names.put(to, content(from));
     names.remove(from);
-    nameChanged("rename to", to);
+    onEntryChanged("rename to", to);
   }
 
   @Override
   public void delete(String name) {
     if (names.remove(name) != null) {
-      nameChanged("delete", name);
+      onEntryChanged("delete", name);
     }
   }
 
   @Override
   public void sync() {
-    namesSynced = true;
+    directorySynced = true;
     if (onChange != null) {
-      persistNames();
+      persistEntries();
     }
   }
 
@@ -262,7 +262,7 @@ public final class MemoryDirectory implements LogDirectory {
     /**
      * The offset of the last write that became durable in full. Corruption before it is detectable.
      */
-    private int provenBytes;
+    private int corruptibleBytes;
 
     void write(ByteBuffer source, int offset) {
       int length = source.remaining();
@@ -280,7 +280,7 @@ public final class MemoryDirectory implements LogDirectory {
     void truncate(int newSize) {
       size = Math.min(size, newSize);
       changedFrom = Math.min(changedFrom, size);
-      provenBytes = 0; // The last write may have been truncated away.
+      corruptibleBytes = 0; // The last write may have been truncated away.
     }
 
     void flip(int offset, int bit) {
@@ -290,22 +290,23 @@ public final class MemoryDirectory implements LogDirectory {
       }
     }
 
-    void reachPlatter() {
+    void makeDurable() {
       if (size > changedFrom) {
-        provenBytes = changedFrom;
+        corruptibleBytes = changedFrom;
       }
       durable = null;
       durableSize = size;
       changedFrom = size;
     }
 
-    void crash(RandomGenerator torn) {
-      int survives = changedFrom + torn.nextInt(size - changedFrom + 1);
-      if (survives > durableSize) {
-        int proven = provenBytes; // A torn write does not advance provenBytes.
-        size = survives;
-        reachPlatter();
-        provenBytes = proven;
+    void crash(RandomGenerator random) {
+      int survivingBytes = changedFrom + random.nextInt(size - changedFrom + 1);
+      if (survivingBytes > durableSize) {
+        int previousCorruptibleBytes =
+            corruptibleBytes; // A torn write does not advance provenBytes.
+        size = survivingBytes;
+        makeDurable();
+        corruptibleBytes = previousCorruptibleBytes;
       }
       if (durable != null) {
         System.arraycopy(durable, 0, bytes, 0, durableSize);
@@ -347,7 +348,7 @@ public final class MemoryDirectory implements LogDirectory {
         throw new IOException(writeError);
       }
       content.write(source, (int) offset);
-      changed("write", name);
+      notifyChange("write", name);
     }
 
     @Override
@@ -363,7 +364,7 @@ public final class MemoryDirectory implements LogDirectory {
       }
       synced.add(content);
       if (onChange != null) {
-        content.reachPlatter();
+        content.makeDurable();
       }
       onSync.run();
     }

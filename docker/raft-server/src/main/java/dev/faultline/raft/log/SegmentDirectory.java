@@ -26,14 +26,14 @@ final class SegmentDirectory {
 
   private static final Pattern SEGMENT_NAME = Pattern.compile("wal-([0-9]{16})\\.log");
   private static final int NUMBER_DIGITS = 16;
-  private static final String UNFINISHED = "wal-next.tmp";
+  private static final String TEMP_FILE_NAME = "wal-next.tmp";
 
   private final LogDirectory directory;
   private final RandomGenerator salts;
   private final NodePolicy policy;
 
   /** Maps each segment number to the last index of the log when that segment was started. */
-  private final NavigableMap<Long, Long> starts = new TreeMap<>();
+  private final NavigableMap<Long, Long> startIndexes = new TreeMap<>();
 
   SegmentDirectory(LogDirectory directory, RandomGenerator salts, NodePolicy policy) {
     this.directory = directory;
@@ -42,7 +42,7 @@ final class SegmentDirectory {
   }
 
   int count() {
-    return starts.size();
+    return startIndexes.size();
   }
 
   /**
@@ -61,17 +61,17 @@ final class SegmentDirectory {
   /**
    * Deletes the segments that {@link #replay} skipped. Called once they are known not to be needed.
    */
-  void removeLeftOver() throws IOException {
+  void deleteSkippedSegments() throws IOException {
     for (long number : numbers()) {
-      if (!starts.containsKey(number)) {
+      if (!startIndexes.containsKey(number)) {
         directory.delete(name(number));
       }
     }
   }
 
   /** Returns the exception for a log whose missing prefix is not covered by any snapshot. */
-  CorruptLogException beginningMissing(long previousIndex) {
-    long first = starts.firstKey();
+  CorruptLogException missingPrefixError(long previousIndex) {
+    long first = startIndexes.firstKey();
     return first > 1
         ? new CorruptLogException(
             path(first - 1), 0, "the segment is missing, and so is a snapshot of what it held")
@@ -83,7 +83,7 @@ final class SegmentDirectory {
   }
 
   private long[] numbers() throws IOException {
-    return directory.names().stream()
+    return directory.fileNames().stream()
         .map(SEGMENT_NAME::matcher)
         .filter(Matcher::matches)
         .mapToLong(matcher -> Long.parseLong(matcher.group(1)))
@@ -91,20 +91,20 @@ final class SegmentDirectory {
         .toArray();
   }
 
-  /** Atomically creates the next segment, with {@code head} as its first group. */
-  SegmentWriter create(List<LogRecord> head, long lastIndex) throws IOException {
-    long number = starts.isEmpty() ? 1 : starts.lastKey() + 1;
+  /** Atomically creates the next segment, with {@code preamble} as its first group. */
+  SegmentWriter create(List<LogRecord> preamble, long lastIndex) throws IOException {
+    long number = startIndexes.isEmpty() ? 1 : startIndexes.lastKey() + 1;
     long salt = salts.nextLong();
-    LogFile file = directory.create(UNFINISHED);
+    LogFile file = directory.create(TEMP_FILE_NAME);
     try {
       file.write(SegmentFormat.segmentHeader(number, salt), 0);
       var writer = new SegmentWriter(file, salt, SegmentFormat.SEGMENT_HEADER_BYTES);
-      writer.append(head);
-      directory.rename(UNFINISHED, name(number));
-      if (policy.keeps(Rule.SYNC_NAMES)) {
+      writer.append(preamble);
+      directory.rename(TEMP_FILE_NAME, name(number));
+      if (policy.keeps(Rule.SYNC_DIRECTORY)) {
         directory.sync();
       }
-      starts.put(number, lastIndex);
+      startIndexes.put(number, lastIndex);
       return writer;
     } catch (IOException | RuntimeException e) {
       file.close();
@@ -114,27 +114,28 @@ final class SegmentDirectory {
 
   /** Deletes the segments that have no entries after {@code index}, except the last segment. */
   void removeUpTo(long index) throws IOException {
-    while (starts.size() > 1 && starts.higherEntry(starts.firstKey()).getValue() <= index) {
-      directory.delete(name(starts.pollFirstEntry().getKey()));
+    while (startIndexes.size() > 1
+        && startIndexes.higherEntry(startIndexes.firstKey()).getValue() <= index) {
+      directory.delete(name(startIndexes.pollFirstEntry().getKey()));
     }
   }
 
   @Nullable SegmentWriter replay(LogReplay replay) throws IOException {
-    directory.delete(UNFINISHED); // It was never part of the log.
+    directory.delete(TEMP_FILE_NAME); // It was never part of the log.
     long[] numbers = afterLastGap();
     if (numbers.length == 0) {
       return null;
     }
     long last = numbers[numbers.length - 1];
     for (long number : numbers) {
-      starts.put(number, replay.lastIndex());
+      startIndexes.put(number, replay.lastIndex());
       if (number == last) {
         break;
       }
       Path path = path(number);
       try (LogFile file = directory.open(name(number))) {
         new SegmentReader(file, path, replay.protocol, number, false)
-            .replay((record, offset) -> replay.take(record, path, offset));
+            .replay((record, offset) -> replay.apply(record, path, offset));
       }
     }
     LogFile file = directory.open(name(last));
@@ -149,15 +150,15 @@ final class SegmentDirectory {
   private SegmentWriter replayLast(LogFile file, long number, LogReplay replay) throws IOException {
     Path path = path(number);
     var reader = new SegmentReader(file, path, replay.protocol, number, true);
-    long end = reader.replay((record, offset) -> replay.take(record, path, offset));
-    long moreBytes = file.sizeBytes() - end;
-    if (moreBytes > 0) {
+    long end = reader.replay((record, offset) -> replay.apply(record, path, offset));
+    long trailingBytes = file.sizeBytes() - end;
+    if (trailingBytes > 0) {
       if (!reader.endsAt(end)) {
         log.warn(
             "{}: cutting off {} bytes at offset {}: a write that was interrupted, and that nobody"
                 + " was promised",
             path,
-            moreBytes,
+            trailingBytes,
             end);
       }
       file.truncate(end);

@@ -38,8 +38,8 @@ final class SegmentReader {
     while (offset < segment.limit()) {
       ByteBuffer body = readGroup(offset);
       if (body == null) {
-        if (protocol.policy().keeps(Rule.REFUSE_DAMAGE)) {
-          refuseDamage(offset);
+        if (protocol.policy().keeps(Rule.REJECT_CORRUPT_LOG)) {
+          throwIfCorrupt(offset);
         }
         return offset;
       }
@@ -83,7 +83,7 @@ final class SegmentReader {
    * Throws if the invalid group at {@code offset} is corrupt rather than torn. It must once have
    * been durable if a later group or segment exists.
    */
-  private void refuseDamage(int offset) throws IOException {
+  private void throwIfCorrupt(int offset) throws IOException {
     if (!last) {
       throw new CorruptLogException(
           path, offset, "a group of records is damaged, and later segments follow");

@@ -15,7 +15,7 @@ final class SegmentWriter implements AutoCloseable {
   private long endOffset;
 
   /** The end offset of the preallocated zeros. */
-  private long roomOffset;
+  private long preallocatedEndOffset;
 
   private ByteBuffer buffer;
 
@@ -23,7 +23,7 @@ final class SegmentWriter implements AutoCloseable {
     this.file = file;
     this.salt = salt;
     this.endOffset = endOffset;
-    this.buffer = file.memory(INITIAL_BUFFER_BYTES);
+    this.buffer = file.allocateBuffer(INITIAL_BUFFER_BYTES);
   }
 
   long sizeBytes() {
@@ -31,15 +31,15 @@ final class SegmentWriter implements AutoCloseable {
   }
 
   void append(List<LogRecord> records) throws IOException {
-    long allBytes = 0;
+    long totalBytes = 0;
     for (LogRecord record : records) {
-      allBytes += record.sizeBytes();
+      totalBytes += record.sizeBytes();
     }
-    if (allBytes > SegmentFormat.MAX_BODY_BYTES) {
-      throw new StorageException("a record of " + allBytes + " bytes is too large for the log");
+    if (totalBytes > SegmentFormat.MAX_BODY_BYTES) {
+      throw new StorageException("a record of " + totalBytes + " bytes is too large for the log");
     }
-    int bodyBytes = (int) allBytes;
-    ByteBuffer group = buffer(SegmentFormat.GROUP_HEADER_BYTES + bodyBytes);
+    int bodyBytes = (int) totalBytes;
+    ByteBuffer group = clearedBuffer(SegmentFormat.GROUP_HEADER_BYTES + bodyBytes);
     group.position(SegmentFormat.GROUP_HEADER_BYTES);
     for (LogRecord record : records) {
       record.write(group);
@@ -52,27 +52,27 @@ final class SegmentWriter implements AutoCloseable {
     int groupBytes = group.remaining();
     file.write(group, endOffset);
     endOffset += groupBytes;
-    if (endOffset > roomOffset) {
-      roomOffset = file.makeRoom(endOffset);
+    if (endOffset > preallocatedEndOffset) {
+      preallocatedEndOffset = file.preallocate(endOffset);
     }
     file.sync();
   }
 
-  private ByteBuffer buffer(int capacityBytes) {
+  private ByteBuffer clearedBuffer(int capacityBytes) {
     if (buffer.capacity() < capacityBytes) {
-      buffer = file.memory(Math.max(capacityBytes, 2 * buffer.capacity()));
+      buffer = file.allocateBuffer(Math.max(capacityBytes, 2 * buffer.capacity()));
     }
     return buffer.clear();
   }
 
   /** Truncates the preallocated space, and returns whether there was any. */
   boolean truncatePreallocation() throws IOException {
-    boolean hasRoom = roomOffset > endOffset;
-    if (hasRoom) {
+    boolean hasPreallocation = preallocatedEndOffset > endOffset;
+    if (hasPreallocation) {
       file.truncate(endOffset);
-      roomOffset = endOffset;
+      preallocatedEndOffset = endOffset;
     }
-    return hasRoom;
+    return hasPreallocation;
   }
 
   /**

@@ -24,7 +24,7 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
 
   private static final Pattern SNAPSHOT_NAME = Pattern.compile("snap-([0-9]{16})\\.snap");
-  private static final String UNFINISHED = "snap-next.tmp";
+  private static final String TEMP_FILE_NAME = "snap-next.tmp";
 
   /**
    * Returns the newest intact snapshot that covers {@code previousIndex}, the index before the
@@ -32,43 +32,43 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
    * a snapshot.
    */
   @Nullable Snapshot newest(long previousIndex) throws IOException {
-    CorruptLogException damage = null;
+    CorruptLogException corruption = null;
     for (String name : names()) {
       try (LogFile file = directory.open(name)) {
         Snapshot snapshot = new SnapshotReader(file, directory.path().resolve(name)).read();
         if (snapshot.index() >= previousIndex) {
-          warnOf(damage);
+          logCorruption(corruption);
           return snapshot;
         }
       } catch (CorruptLogException e) {
-        damage = e;
+        corruption = e;
       }
     }
-    if (damage != null && previousIndex > 0) {
-      throw damage;
+    if (corruption != null && previousIndex > 0) {
+      throw corruption;
     }
-    warnOf(damage);
+    logCorruption(corruption);
     return null;
   }
 
-  private static void warnOf(@Nullable CorruptLogException damage) {
-    if (damage != null) {
+  private static void logCorruption(@Nullable CorruptLogException corruption) {
+    if (corruption != null) {
       LOG.warn(
           "{} is damaged at offset {}; the log still has what it stands for, and is used instead",
-          damage.file(),
-          damage.offsetBytes());
+          corruption.file(),
+          corruption.offsetBytes());
     }
   }
 
   private List<String> names() throws IOException {
-    return directory.names().stream()
+    return directory.fileNames().stream()
         .filter(name -> SNAPSHOT_NAME.matcher(name).matches())
         .sorted(Comparator.reverseOrder())
         .toList();
   }
 
   SnapshotWriter begin(Snapshot snapshot) throws IOException {
-    LogFile file = directory.create(UNFINISHED);
+    LogFile file = directory.create(TEMP_FILE_NAME);
     try {
       return new SnapshotWriter(file, snapshot, salts.nextLong());
     } catch (IOException | RuntimeException e) {
@@ -78,14 +78,14 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
   }
 
   void finish(Snapshot snapshot) throws IOException {
-    directory.rename(UNFINISHED, name(snapshot));
-    if (policy.keeps(Rule.SYNC_NAMES)) {
+    directory.rename(TEMP_FILE_NAME, name(snapshot));
+    if (policy.keeps(Rule.SYNC_DIRECTORY)) {
       directory.sync();
     }
   }
 
-  void keepOnly(@Nullable Snapshot retained) throws IOException {
-    directory.delete(UNFINISHED);
+  void deleteAllExcept(@Nullable Snapshot retained) throws IOException {
+    directory.delete(TEMP_FILE_NAME);
     for (String name : names()) {
       if (retained == null || !name.equals(name(retained))) {
         directory.delete(name);
@@ -116,7 +116,7 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
     }
 
     Snapshot read() throws IOException {
-      ByteBuffer header = next(HEADER_BYTES);
+      ByteBuffer header = readBytes(HEADER_BYTES);
       if (header.remaining() < HEADER_BYTES || header.getLong() != MAGIC) {
         throw new CorruptLogException(path, 0, "this is not a snapshot of a Raft log");
       }
@@ -132,33 +132,35 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
             "the snapshot %s has format version %d, but this server reads %d; start the release that wrote it"
                 .formatted(path, version, VERSION));
       }
-      byte[] protocolState = group(salt);
+      byte[] protocolState = readGroup(salt);
       List<byte[]> contents = new ArrayList<>();
-      for (byte[] block = group(salt); block.length > 0; block = group(salt)) {
+      for (byte[] block = readGroup(salt); block.length > 0; block = readGroup(salt)) {
         contents.add(block);
       }
       return new Snapshot(index, term, protocolState, contents);
     }
 
-    private byte[] group(long salt) throws IOException {
-      long begin = offset;
-      ByteBuffer bytes = next(SegmentFormat.GROUP_HEADER_BYTES);
-      GroupHeader header = SegmentFormat.readGroupHeader(bytes, salt, begin);
+    private byte[] readGroup(long salt) throws IOException {
+      long groupOffset = offset;
+      ByteBuffer bytes = readBytes(SegmentFormat.GROUP_HEADER_BYTES);
+      GroupHeader header = SegmentFormat.readGroupHeader(bytes, salt, groupOffset);
       if (header == null) {
-        throw new CorruptLogException(path, begin, "a part of the snapshot is damaged or missing");
+        throw new CorruptLogException(
+            path, groupOffset, "a part of the snapshot is damaged or missing");
       }
-      ByteBuffer bodyBytes = next(header.lengthBytes());
+      ByteBuffer bodyBytes = readBytes(header.lengthBytes());
       var body = new byte[bodyBytes.remaining()];
       bodyBytes.get(body);
       if (body.length < header.lengthBytes()
           || EntryCodec.crc(ByteBuffer.wrap(body)) != header.bodyCrc()) {
-        throw new CorruptLogException(path, begin, "a part of the snapshot fails its checksum");
+        throw new CorruptLogException(
+            path, groupOffset, "a part of the snapshot fails its checksum");
       }
       return body;
     }
 
     /** Reads up to {@code length} bytes; fewer at the end of the file. */
-    private ByteBuffer next(int length) throws IOException {
+    private ByteBuffer readBytes(int length) throws IOException {
       long available = Math.min(length, file.sizeBytes() - offset);
       ByteBuffer bytes = SegmentFormat.read(file, path, offset, available);
       offset += available;

@@ -34,18 +34,18 @@ final class SnapshotWriter implements AutoCloseable {
   }
 
   /**
-   * Writes at least one block, continues until {@code leastBytes} are written, and syncs. Returns
+   * Writes at least one block, continues until {@code minBytes} are written, and syncs. Returns
    * false once the file is complete.
    */
-  boolean writeMore(long leastBytes) throws IOException {
-    long enough = endOffset + leastBytes;
-    boolean more;
+  boolean writeNextChunk(long minBytes) throws IOException {
+    long targetOffset = endOffset + minBytes;
+    boolean hasMore;
     do {
-      more = blocks.hasNext();
-      appendGroup(more ? blocks.next() : new byte[0]);
-    } while (more && endOffset < enough);
+      hasMore = blocks.hasNext();
+      appendGroup(hasMore ? blocks.next() : new byte[0]);
+    } while (hasMore && endOffset < targetOffset);
     file.sync();
-    return more;
+    return hasMore;
   }
 
   private void appendGroup(byte[] body) throws IOException {

@@ -27,10 +27,10 @@ public class StorageException extends IOException {
     private final String file;
     private final long offsetBytes;
 
-    CorruptLogException(Path file, long offsetBytes, String what) {
+    CorruptLogException(Path file, long offsetBytes, String problem) {
       super(
           "the log is corrupt: %s, offset %d: %s. Durable data may be lost, so this node does not start; restore the data directory to its latest state if the disk can be repaired. Do not start with an empty or an older one: the node would forget votes and entries that the others count on, and acknowledged writes could be lost. The other nodes serve without this one as long as they are a majority"
-              .formatted(file, offsetBytes, what));
+              .formatted(file, offsetBytes, problem));
       this.file = file.toString();
       this.offsetBytes = offsetBytes;
     }

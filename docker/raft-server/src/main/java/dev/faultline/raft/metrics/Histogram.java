@@ -38,12 +38,13 @@ public final class Histogram {
     long cumulative = 0;
     for (int i = 0; i <= upperBoundsSeconds.length; i++) {
       cumulative += counts[i].sum();
-      String bound = i < upperBoundsSeconds.length ? Metrics.number(upperBoundsSeconds[i]) : "+Inf";
-      Metrics.sample(
+      String bound =
+          i < upperBoundsSeconds.length ? Metrics.formatNumber(upperBoundsSeconds[i]) : "+Inf";
+      Metrics.appendSample(
           out, name + "_bucket", prefix + "le=\"" + bound + "\"", Long.toString(cumulative));
     }
-    Metrics.sample(out, name + "_sum", labels, Metrics.number(sumSeconds.sum()));
+    Metrics.appendSample(out, name + "_sum", labels, Metrics.formatNumber(sumSeconds.sum()));
     // Reuse the last bucket's total, because the format requires the two to be equal.
-    Metrics.sample(out, name + "_count", labels, Long.toString(cumulative));
+    Metrics.appendSample(out, name + "_count", labels, Long.toString(cumulative));
   }
 }

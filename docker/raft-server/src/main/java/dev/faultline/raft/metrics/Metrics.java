@@ -26,8 +26,8 @@ public final class Metrics {
         name,
         help,
         "counter",
-        labels(labels),
-        (out, text) -> sample(out, name, text, Long.toString(counter.count())));
+        formatLabels(labels),
+        (out, text) -> appendSample(out, name, text, Long.toString(counter.count())));
     return counter;
   }
 
@@ -44,15 +44,19 @@ public final class Metrics {
         name,
         help,
         "gauge",
-        labels(labels),
-        (out, text) -> sample(out, name, text, number(value.getAsDouble())));
+        formatLabels(labels),
+        (out, text) -> appendSample(out, name, text, formatNumber(value.getAsDouble())));
   }
 
   public Histogram histogram(
       String name, String help, Map<String, String> labels, double[] upperBoundsSeconds) {
     var histogram = new Histogram(upperBoundsSeconds);
     register(
-        name, help, "histogram", labels(labels), (out, text) -> histogram.render(out, name, text));
+        name,
+        help,
+        "histogram",
+        formatLabels(labels),
+        (out, text) -> histogram.render(out, name, text));
     return histogram;
   }
 
@@ -75,7 +79,7 @@ public final class Metrics {
     }
   }
 
-  private static String labels(Map<String, String> labels) {
+  private static String formatLabels(Map<String, String> labels) {
     var text = new StringBuilder();
     labels.forEach((name, value) ->
         text.append(text.isEmpty() ? "" : ",")
@@ -86,7 +90,7 @@ public final class Metrics {
     return text.toString();
   }
 
-  static void sample(StringBuilder out, String name, String labels, String value) {
+  static void appendSample(StringBuilder out, String name, String labels, String value) {
     out.append(name);
     if (!labels.isEmpty()) {
       out.append('{').append(labels).append('}');
@@ -94,7 +98,7 @@ public final class Metrics {
     out.append(' ').append(value).append('\n');
   }
 
-  static String number(double value) {
+  static String formatNumber(double value) {
     return value == Math.rint(value) && Math.abs(value) < INTEGRAL_LIMIT
         ? Long.toString((long) value)
         : Double.toString(value);

@@ -35,26 +35,26 @@ final class Acceptor {
   /**
    * The proposal number of the last heartbeat that was answered. The next field holds its round.
    */
-  private long answeredNumber;
+  private long lastHeartbeatNumber;
 
-  private long answeredRound;
+  private long lastHeartbeatRound;
 
   private long catchUpRequestedNanos;
   private boolean catchUpRequested;
-  private long knownSlot;
+  private long highestChosenSlot;
 
   Acceptor(PaxosNode node, PaxosState durable) {
     this.node = node;
     promised = node.policy.recoveredPromise(durable.promised());
     durable.accepted().forEach(proposal -> accepted.put(proposal.value().index(), proposal));
-    forgetUpTo(node.chosen.lastIndex());
+    discardUpTo(node.chosen.lastIndex());
   }
 
   long lastSlot() {
     return accepted.isEmpty() ? 0 : accepted.lastKey();
   }
 
-  void forgetUpTo(long slot) {
+  void discardUpTo(long slot) {
     accepted.headMap(slot, true).clear();
   }
 
@@ -84,18 +84,18 @@ final class Acceptor {
    * proposed again.
    */
   void onPrepare(NodeId from, MultiPaxosMessage.Prepare request) {
-    if (node.isOverheard(from)) {
+    if (node.isBlockedByLease(from)) {
       return;
     }
     long number = request.number();
     if (request.firstSlot() <= node.chosen.lastIndex()) {
       sendChosen(from, request.firstSlot());
     } else if (promise(number)) {
-      node.heardOf(number);
+      node.observeNumber(number);
       if (!from.equals(node.self())) {
-        node.await(from);
+        node.awaitProposer(from);
       }
-      node.disk.hold(
+      node.disk.sendWhenDurable(
           from, new MultiPaxosMessage.Promise(number, acceptedFrom(request.firstSlot())));
     } else {
       node.send(from, new MultiPaxosMessage.Refused(number, promised));
@@ -109,18 +109,18 @@ final class Acceptor {
       node.send(from, new MultiPaxosMessage.Refused(number, promised));
       return;
     }
-    node.heardOf(number);
+    node.observeNumber(number);
     if (!from.equals(node.self())) {
       node.follow(from);
     }
     if (!request.entries().isEmpty()) {
       accept(from, request);
-    } else if (number != answeredNumber || request.round() > answeredRound) {
+    } else if (number != lastHeartbeatNumber || request.round() > lastHeartbeatRound) {
       // A heartbeat response states only that no higher number has been promised so far, so it
       // needs no disk write.
       node.send(from, new MultiPaxosMessage.Accepted(number, List.of(), request.round()));
-      answeredNumber = number;
-      answeredRound = request.round();
+      lastHeartbeatNumber = number;
+      lastHeartbeatRound = request.round();
     }
     learn(from, request);
   }
@@ -135,13 +135,14 @@ final class Acceptor {
       }
       slots.add(entry.index());
     }
-    node.disk.hold(from, new MultiPaxosMessage.Accepted(request.number(), slots, request.round()));
+    node.disk.sendWhenDurable(
+        from, new MultiPaxosMessage.Accepted(request.number(), slots, request.round()));
   }
 
   // ---- learning
 
   private void learn(NodeId from, MultiPaxosMessage.Accept request) {
-    knownSlot = Math.max(knownSlot, request.learnt());
+    highestChosenSlot = Math.max(highestChosenSlot, request.learnt());
     while (node.chosen.lastIndex() < request.learnt()) {
       Proposal<Entry> next = accepted.get(node.chosen.lastIndex() + 1);
       if (next == null || next.number() != request.number()) {
@@ -153,8 +154,9 @@ final class Acceptor {
   }
 
   private void requestCatchUp(NodeId source) {
-    boolean late = node.nowNanos() - catchUpRequestedNanos >= node.config().heartbeat().toNanos();
-    if (!catchUpRequested || late) {
+    boolean overdue =
+        node.nowNanos() - catchUpRequestedNanos >= node.config().heartbeat().toNanos();
+    if (!catchUpRequested || overdue) {
       catchUpRequested = true;
       catchUpRequestedNanos = node.nowNanos();
       node.send(
@@ -165,7 +167,7 @@ final class Acceptor {
   void onLearnt(NodeId from, MultiPaxosMessage.Learnt learnt) {
     learnt.chosen().forEach(node.chosen::learn);
     catchUpRequested = false;
-    if (node.chosen.lastIndex() < knownSlot && !from.equals(node.self())) {
+    if (node.chosen.lastIndex() < highestChosenSlot && !from.equals(node.self())) {
       requestCatchUp(from);
     }
   }

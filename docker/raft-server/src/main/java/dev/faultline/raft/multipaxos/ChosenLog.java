@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChosenLog extends EntryLog {
 
-  private final SortedMap<Long, Entry> beyondGap = new TreeMap<>();
+  private final SortedMap<Long, Entry> outOfOrder = new TreeMap<>();
 
   ChosenLog(BootState boot) {
     super(boot.snapshot() == null ? 0 : boot.snapshot().index(), term(boot.snapshot()));
@@ -34,21 +34,21 @@ final class ChosenLog extends EntryLog {
 
   void learn(Entry entry) {
     if (entry.index() > lastIndex()) {
-      beyondGap.put(entry.index(), entry);
-      closeGap();
+      outOfOrder.put(entry.index(), entry);
+      appendContiguous();
     }
   }
 
-  private void closeGap() {
-    while (!beyondGap.isEmpty() && beyondGap.firstKey() == lastIndex() + 1) {
-      entries.add(beyondGap.remove(beyondGap.firstKey()));
+  private void appendContiguous() {
+    while (!outOfOrder.isEmpty() && outOfOrder.firstKey() == lastIndex() + 1) {
+      entries.add(outOfOrder.remove(outOfOrder.firstKey()));
     }
   }
 
   void restart(Snapshot snapshot) {
     restart(snapshot.index(), snapshot.term());
-    beyondGap.headMap(snapshot.index() + 1).clear();
-    closeGap();
+    outOfOrder.headMap(snapshot.index() + 1).clear();
+    appendContiguous();
   }
 
   /**

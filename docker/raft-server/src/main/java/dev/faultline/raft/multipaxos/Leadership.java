@@ -21,111 +21,111 @@ import java.util.function.ToLongFunction;
 final class Leadership {
 
   /** A proposal that is not yet known to be chosen, and the acceptors that have accepted it. */
-  private record Open(Entry entry, Set<NodeId> acceptors) {}
+  private record PendingProposal(Entry entry, Set<NodeId> acceptors) {}
 
-  private record Contact(long nanos, long round) {}
+  private record LastResponse(long nanos, long round) {}
 
   private final PaxosNode node;
   private final ChosenLog chosen;
-  private final long number;
+  private final long proposalNumber;
 
   /** The last slot in which an earlier proposer may have had a value chosen. */
   private final long recoveredSlot;
 
-  private final NavigableMap<Long, Open> open = new TreeMap<>();
-  private final Map<NodeId, Contact> contacts = new TreeMap<>();
+  private final NavigableMap<Long, PendingProposal> pending = new TreeMap<>();
+  private final Map<NodeId, LastResponse> lastResponses = new TreeMap<>();
   private final ReadRounds reads = new ReadRounds();
-  private long heartbeatNanos;
+  private long nextHeartbeatNanos;
   private long lastHeartbeatNanos;
   private int unansweredHeartbeats;
 
   /** The time at which an acceptor first reported a promise to a higher proposal number. */
-  private long outbidNanos = Long.MAX_VALUE;
+  private long preemptedNanos = Long.MAX_VALUE;
 
   private long lastSlot;
   private long sentSlot;
   private long announcedSlot;
-  private long openBytes;
+  private long inFlightBytes;
 
   /**
    * The last slot sent before the previous heartbeat. Undecided slots up to it are retransmitted.
    */
-  private long repeatableSlot;
+  private long retransmitUpToSlot;
 
   Leadership(PaxosNode node, PreparePhase prepared) {
     this.node = node;
     chosen = node.chosen;
-    number = prepared.number;
+    proposalNumber = prepared.number;
     lastSlot = chosen.lastIndex();
     sentSlot = lastSlot;
     for (NodeId acceptor : node.configuration().voters()) {
-      contacts.put(acceptor, new Contact(node.nowNanos(), 0));
+      lastResponses.put(acceptor, new LastResponse(node.nowNanos(), 0));
     }
-    prepared.unfinished(lastSlot + 1).forEach(this::add);
+    prepared.entriesToRepropose(lastSlot + 1).forEach(this::add);
     if (lastSlot == 0) {
       // Propose a no-op, so that all nodes see the cluster commit before any client request.
-      add(new Entry(1, number, new Payload.NoOp()));
+      add(new Entry(1, proposalNumber, new Payload.NoOp()));
     }
     recoveredSlot = lastSlot;
   }
 
   private void add(Entry entry) {
     lastSlot = entry.index();
-    open.put(lastSlot, new Open(entry, new TreeSet<>()));
+    pending.put(lastSlot, new PendingProposal(entry, new TreeSet<>()));
   }
 
   boolean hasProposed(long slot, long term) {
-    Open found = open.get(slot);
+    PendingProposal found = pending.get(slot);
     return found != null && found.entry().term() == term;
   }
 
-  void take(NodeId from, MultiPaxosMessage.ToProposer message) {
+  void handle(NodeId from, MultiPaxosMessage.ToProposer message) {
     switch (message) {
-      case MultiPaxosMessage.Accepted answer -> accepted(from, answer);
+      case MultiPaxosMessage.Accepted response -> onAccepted(from, response);
       case MultiPaxosMessage.ForwardProposal(var unused, var command) -> propose(command);
       case MultiPaxosMessage.ReadRequest(var unused, long token) -> reads.add(from, token);
     }
   }
 
   long propose(Payload.Command command) {
-    Entry entry = new Entry(lastSlot + 1, number, command);
+    Entry entry = new Entry(lastSlot + 1, proposalNumber, command);
     add(entry);
     node.emit(new Effect.Appended(entry));
     return entry.index();
   }
 
-  private void accepted(NodeId from, MultiPaxosMessage.Accepted answer) {
-    if (answer.number() != number) {
+  private void onAccepted(NodeId from, MultiPaxosMessage.Accepted response) {
+    if (response.number() != proposalNumber) {
       return;
     }
-    contacts.merge(
+    lastResponses.merge(
         from,
-        new Contact(node.nowNanos(), answer.round()),
-        (before, now) -> new Contact(now.nanos(), Math.max(before.round(), now.round())));
-    for (long slot : answer.slots()) {
-      Open found = open.get(slot);
-      if (found != null && isChosen(found, from)) {
+        new LastResponse(node.nowNanos(), response.round()),
+        (before, now) -> new LastResponse(now.nanos(), Math.max(before.round(), now.round())));
+    for (long slot : response.slots()) {
+      PendingProposal found = pending.get(slot);
+      if (found != null && recordAcceptance(found, from)) {
         chosen.learn(found.entry());
-        close(slot);
+        removePending(slot);
       }
     }
   }
 
-  private boolean isChosen(Open proposal, NodeId acceptor) {
+  private boolean recordAcceptance(PendingProposal proposal, NodeId acceptor) {
     proposal.acceptors().add(acceptor);
     return proposal.acceptors().size() >= node.configuration().quorum();
   }
 
-  private void close(long slot) {
-    Open closed = open.remove(slot);
-    if (closed != null && slot <= sentSlot) {
-      openBytes -= EntryCodec.sizeBytes(closed.entry());
+  private void removePending(long slot) {
+    PendingProposal removed = pending.remove(slot);
+    if (removed != null && slot <= sentSlot) {
+      inFlightBytes -= EntryCodec.sizeBytes(removed.entry());
     }
   }
 
   void finishStep() {
-    while (!open.isEmpty() && open.firstKey() <= chosen.lastIndex()) {
-      close(open.firstKey());
+    while (!pending.isEmpty() && pending.firstKey() <= chosen.lastIndex()) {
+      removePending(pending.firstKey());
     }
     lastSlot = Math.max(lastSlot, chosen.lastIndex());
     sentSlot = Math.max(sentSlot, chosen.lastIndex());
@@ -134,10 +134,10 @@ final class Leadership {
       sendAccept(batch);
     }
     reads.confirmUpTo(
-        reachedByMajority(Contact::round),
+        reachedByMajority(LastResponse::round),
         (origin, token, slot) ->
             node.send(origin, new MultiPaxosMessage.ReadResponse(node.term(), token, slot)));
-    if (reads.wantsRound()) {
+    if (reads.needsRound()) {
       beginRound();
       sendAccept(List.of());
     }
@@ -149,13 +149,13 @@ final class Leadership {
   private List<Entry> nextBatch() {
     List<Entry> batch = new ArrayList<>();
     while (sentSlot < lastSlot && sentSlot < chosen.lastIndex() + node.config().maxInflight()) {
-      Open next = open.get(sentSlot + 1);
+      PendingProposal next = pending.get(sentSlot + 1);
       int sizeBytes = next == null ? 0 : EntryCodec.sizeBytes(next.entry());
-      if (openBytes > 0 && openBytes + sizeBytes > node.config().maxBatchBytes()) {
+      if (inFlightBytes > 0 && inFlightBytes + sizeBytes > node.config().maxBatchBytes()) {
         break;
       }
       sentSlot++;
-      openBytes += sizeBytes;
+      inFlightBytes += sizeBytes;
       if (next != null) {
         batch.add(next.entry());
       }
@@ -165,7 +165,8 @@ final class Leadership {
 
   private void sendAccept(List<Entry> entries) {
     announcedSlot = chosen.lastIndex();
-    var request = new MultiPaxosMessage.Accept(number, entries, announcedSlot, reads.round());
+    var request =
+        new MultiPaxosMessage.Accept(proposalNumber, entries, announcedSlot, reads.round());
     node.configuration().voters().forEach(acceptor -> node.send(acceptor, request));
   }
 
@@ -174,26 +175,28 @@ final class Leadership {
    * for it.
    */
   private void beginRound() {
-    reads.begin(node.policy.readSlot(chosen.lastIndex(), recoveredSlot), true);
+    reads.beginRound(node.policy.readSlot(chosen.lastIndex(), recoveredSlot), true);
   }
 
   void sendHeartbeats() {
     unansweredHeartbeats =
-        majorityHeardNanos() >= lastHeartbeatNanos ? 0 : unansweredHeartbeats + 1;
+        lastQuorumResponseNanos() >= lastHeartbeatNanos ? 0 : unansweredHeartbeats + 1;
     lastHeartbeatNanos = node.nowNanos();
-    heartbeatNanos = lastHeartbeatNanos + node.config().heartbeat().toNanos();
+    nextHeartbeatNanos = lastHeartbeatNanos + node.config().heartbeat().toNanos();
     beginRound();
     sendAccept(List.of());
     List<Entry> unanswered =
-        open.headMap(repeatableSlot, true).values().stream().map(Open::entry).toList();
-    repeatableSlot = sentSlot;
+        pending.headMap(retransmitUpToSlot, true).values().stream()
+            .map(PendingProposal::entry)
+            .toList();
+    retransmitUpToSlot = sentSlot;
     if (!unanswered.isEmpty()) {
       sendAccept(unanswered);
     }
   }
 
-  long heartbeatNanos() {
-    return heartbeatNanos;
+  long nextHeartbeatNanos() {
+    return nextHeartbeatNanos;
   }
 
   /**
@@ -202,9 +205,9 @@ final class Leadership {
    * still higher one to win it back.
    */
   void tick() {
-    if (isUnheard()) {
+    if (isLeaseExpired()) {
       node.follow(null);
-    } else if (majorityHeardNanos() > outbidNanos) {
+    } else if (lastQuorumResponseNanos() > preemptedNanos) {
       node.prepare();
     } else {
       sendHeartbeats();
@@ -215,7 +218,7 @@ final class Leadership {
    * Returns whether the leader's lease has expired. It counts unanswered heartbeats rather than
    * elapsed time, because clocks may jump.
    */
-  private boolean isUnheard() {
+  private boolean isLeaseExpired() {
     Duration silence = node.config().heartbeat().multipliedBy(unansweredHeartbeats);
     return silence.compareTo(node.config().electionTimeout()) >= 0;
   }
@@ -224,18 +227,18 @@ final class Leadership {
    * Records a rejection. If the proposer of the higher number has become leader, this node hears
    * from it within one heartbeat interval.
    */
-  void refused(long promised) {
-    if (number < promised) {
-      outbidNanos = Math.min(outbidNanos, node.nowNanos());
+  void onRefused(long promised) {
+    if (proposalNumber < promised) {
+      preemptedNanos = Math.min(preemptedNanos, node.nowNanos());
     }
   }
 
-  private long majorityHeardNanos() {
-    return reachedByMajority(Contact::nanos);
+  private long lastQuorumResponseNanos() {
+    return reachedByMajority(LastResponse::nanos);
   }
 
-  private long reachedByMajority(ToLongFunction<Contact> value) {
-    long[] values = contacts.values().stream().mapToLong(value).toArray();
+  private long reachedByMajority(ToLongFunction<LastResponse> value) {
+    long[] values = lastResponses.values().stream().mapToLong(value).toArray();
     Arrays.sort(values);
     return values[values.length - node.configuration().quorum()];
   }

@@ -87,28 +87,28 @@ public sealed interface MultiPaxosMessage extends Message {
   @Override
   default void write(ByteBuffer out) {
     switch (this) {
-      case Prepare prepare -> head(out, PREPARE).putLong(prepare.firstSlot());
-      case Promise promise -> ProposalCodec.write(head(out, PROMISE), promise.accepted());
+      case Prepare prepare -> writeHeader(out, PREPARE).putLong(prepare.firstSlot());
+      case Promise promise -> ProposalCodec.write(writeHeader(out, PROMISE), promise.accepted());
       case Accept accept -> {
-        head(out, ACCEPT).putLong(accept.learnt()).putLong(accept.round());
+        writeHeader(out, ACCEPT).putLong(accept.learnt()).putLong(accept.round());
         EntryCodec.write(out, accept.entries());
       }
       case Accepted accepted -> {
-        head(out, ACCEPTED).putLong(accepted.round()).putInt(accepted.slots().size());
+        writeHeader(out, ACCEPTED).putLong(accepted.round()).putInt(accepted.slots().size());
         accepted.slots().forEach(out::putLong);
       }
-      case Refused refused -> head(out, REFUSED).putLong(refused.promised());
-      case LearnRequest request -> head(out, LEARN_REQUEST).putLong(request.firstSlot());
-      case Learnt learnt -> EntryCodec.write(head(out, LEARNT), learnt.chosen());
+      case Refused refused -> writeHeader(out, REFUSED).putLong(refused.promised());
+      case LearnRequest request -> writeHeader(out, LEARN_REQUEST).putLong(request.firstSlot());
+      case Learnt learnt -> EntryCodec.write(writeHeader(out, LEARNT), learnt.chosen());
       case ForwardProposal forward ->
-          EntryCodec.writeCommand(head(out, FORWARD_PROPOSAL), forward.command());
-      case ReadRequest request -> head(out, READ_REQUEST).putLong(request.token());
+          EntryCodec.writeCommand(writeHeader(out, FORWARD_PROPOSAL), forward.command());
+      case ReadRequest request -> writeHeader(out, READ_REQUEST).putLong(request.token());
       case ReadResponse response ->
-          head(out, READ_RESPONSE).putLong(response.token()).putLong(response.slot());
+          writeHeader(out, READ_RESPONSE).putLong(response.token()).putLong(response.slot());
     }
   }
 
-  private ByteBuffer head(ByteBuffer out, byte type) {
+  private ByteBuffer writeHeader(ByteBuffer out, byte type) {
     return out.put(type).putLong(number());
   }
 

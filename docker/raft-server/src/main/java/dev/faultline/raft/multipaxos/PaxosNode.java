@@ -24,18 +24,18 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
 
   final PaxosPolicy policy;
   final ChosenLog chosen;
-  final Disk disk;
+  final WriteTracker disk;
   private final Acceptor acceptor;
-  private final Deque<MultiPaxosMessage> toSelf = new ArrayDeque<>();
+  private final Deque<MultiPaxosMessage> messagesToSelf = new ArrayDeque<>();
 
   /** The highest proposal number that this node has seen. */
-  private long latest;
+  private long highestNumberSeen;
 
   /** The leader that was last heard from. Other proposers are ignored while its lease lasts. */
   private @Nullable NodeId leaseholder;
 
   /** The phase 1 state while this node is a candidate, otherwise null. */
-  private @Nullable PreparePhase preparation;
+  private @Nullable PreparePhase preparePhase;
 
   /** The phase 2 state while this node is the leader, otherwise null. */
   private @Nullable Leadership leadership;
@@ -53,26 +53,26 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
       long entropy) {
     super(self, configuration, config, policy, boot, false);
     this.policy = policy;
-    latest = boot.state().term();
+    highestNumberSeen = boot.state().term();
     chosen = new ChosenLog(boot);
-    disk = new Disk(chosen.lastIndex());
+    disk = new WriteTracker(chosen.lastIndex());
     acceptor = new Acceptor(this, (PaxosState) boot.state());
-    begin(nowNanos, entropy);
+    beginStep(nowNanos, entropy);
     follow(null);
     announceRole();
   }
 
   @Override
   public List<Effect> step(List<Input> inputs, long nowNanos, long entropy) {
-    begin(nowNanos, entropy);
+    beginStep(nowNanos, entropy);
     for (Input input : inputs) {
-      take(input);
+      handle(input);
     }
     finishStep();
     return effects();
   }
 
-  private void take(Input input) {
+  private void handle(Input input) {
     switch (input) {
       case Input.Tick() -> tick();
       case Input.Receive(NodeId from, Message message) ->
@@ -80,8 +80,8 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
       case Input.Propose propose -> proposals().propose(propose.sequence(), propose.command());
       case Input.Read(long token) -> reads().read(token);
       case Input.Persisted(long sequence) -> {
-        disk.persisted(sequence);
-        acceptor.forgetUpTo(disk.durableSlot());
+        disk.onPersisted(sequence);
+        acceptor.discardUpTo(disk.durableSlot());
       }
       case Input.Compact(long slot, long unused) ->
           chosen.compact(Math.min(slot, disk.durableSlot()));
@@ -98,21 +98,21 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
       case MultiPaxosMessage.LearnRequest(var unused, long slot) -> acceptor.sendChosen(from, slot);
       case MultiPaxosMessage.Learnt learnt -> {
         acceptor.onLearnt(from, learnt);
-        if (preparation != null) { // The sender promises once this node has caught up.
-          preparation.sendPrepare(from);
+        if (preparePhase != null) { // The sender promises once this node has caught up.
+          preparePhase.sendPrepare(from);
         }
       }
       case MultiPaxosMessage.ReadResponse(var unused, long token, long slot) ->
-          reads().indexKnown(token, slot);
+          reads().onReadIndex(token, slot);
       case MultiPaxosMessage.Refused(var unused, long promised) -> {
-        heardOf(promised);
+        observeNumber(promised);
         if (leadership != null) {
-          leadership.refused(promised);
+          leadership.onRefused(promised);
         }
       }
       case MultiPaxosMessage.ToProposer toProposer -> {
         if (leadership != null) { // Otherwise the sender retries.
-          leadership.take(from, toProposer);
+          leadership.handle(from, toProposer);
         }
       }
     }
@@ -123,11 +123,13 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
       restart(arrived);
       arrived = null;
     }
-    proposals().route(this);
-    reads().route(this);
+    proposals().sendPending(this);
+    reads().sendPending(this);
     advance();
-    for (MultiPaxosMessage own = toSelf.poll(); own != null; own = toSelf.poll()) {
-      receive(self(), own);
+    for (MultiPaxosMessage message = messagesToSelf.poll();
+        message != null;
+        message = messagesToSelf.poll()) {
+      receive(self(), message);
       advance();
     }
     announceRole();
@@ -143,12 +145,12 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     if (leadership != null) {
       leadership.finishStep();
     }
-    disk.release(this::send);
+    disk.sendReadyMessages(this::send);
   }
 
   void send(NodeId to, MultiPaxosMessage message) {
     if (to.equals(self())) {
-      toSelf.add(message);
+      messagesToSelf.add(message);
     } else {
       emit(new Effect.Send(to, message));
     }
@@ -158,7 +160,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     if (snapshot.index() > chosen.lastIndex()) {
       chosen.restart(snapshot);
       disk.restart(snapshot);
-      applied(snapshot);
+      onSnapshotInstalled(snapshot);
     }
   }
 
@@ -171,11 +173,11 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
 
   @Override
   public long term() {
-    return latest;
+    return highestNumberSeen;
   }
 
-  void heardOf(long number) {
-    latest = Math.max(latest, number);
+  void observeNumber(long number) {
+    highestNumberSeen = Math.max(highestNumberSeen, number);
   }
 
   /**
@@ -184,17 +186,17 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
    */
   void prepare() {
     int rank = configuration().voters().headSet(self()).size();
-    long number = policy.nextNumber(latest, rank, configuration().voters().size());
-    heardOf(number);
+    long number = policy.nextNumber(highestNumberSeen, rank, configuration().voters().size());
+    observeNumber(number);
     acceptor.promise(number);
     changeRole(Role.CANDIDATE, null, role() == Role.LEADER ? self() : null);
-    preparation = new PreparePhase(this, number);
-    preparation.sendPrepare();
+    preparePhase = new PreparePhase(this, number);
+    preparePhase.sendPrepare();
   }
 
   private void onPromise(NodeId from, MultiPaxosMessage.Promise promise) {
-    PreparePhase preparing = preparation;
-    if (preparing != null && preparing.isDoneWith(from, promise)) {
+    PreparePhase preparing = preparePhase;
+    if (preparing != null && preparing.recordPromise(from, promise)) {
       changeRole(Role.LEADER, self(), self());
       leadership = new Leadership(this, preparing);
       leadership.sendHeartbeats();
@@ -209,7 +211,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
    * Becomes a follower and waits for {@code proposer}, to which this node has made a promise, to
    * become leader.
    */
-  void await(NodeId proposer) {
+  void awaitProposer(NodeId proposer) {
     changeRole(Role.FOLLOWER, null, proposer.equals(leaseholder) ? proposer : null);
   }
 
@@ -217,20 +219,20 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
       Role newRole, @Nullable NodeId newLeader, @Nullable NodeId newLeaseholder) {
     changeRole(newRole, newLeader);
     leaseholder = newLeaseholder;
-    preparation = null;
+    preparePhase = null;
     leadership = null;
-    waitForLeader();
-    leaderHeard();
+    resetElectionTimer();
+    recordLeaderContact();
   }
 
   /**
    * Returns whether to ignore {@code proposer} because another node holds the leader lease. This is
    * an optimization and is not needed for safety.
    */
-  boolean isOverheard(NodeId proposer) {
+  boolean isBlockedByLease(NodeId proposer) {
     return !proposer.equals(self())
         && !proposer.equals(leaseholder)
-        && (role() == Role.LEADER || (leaseholder != null && leaderIsFresh()));
+        && (role() == Role.LEADER || (leaseholder != null && hasRecentLeaderContact()));
   }
 
   // ---- timers
@@ -243,8 +245,8 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     }
     if (leadership != null) {
       leadership.tick();
-    } else if (preparation != null && latest <= preparation.number) {
-      preparation.sendPrepare();
+    } else if (preparePhase != null && highestNumberSeen <= preparePhase.number) {
+      preparePhase.sendPrepare();
     } else {
       prepare();
     }
@@ -252,9 +254,9 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
 
   private long roleDeadlineNanos() {
     if (leadership != null) {
-      return leadership.heartbeatNanos();
+      return leadership.nextHeartbeatNanos();
     }
-    return preparation != null ? preparation.repeatNanos() : electionDeadlineNanos();
+    return preparePhase != null ? preparePhase.nextRetransmitNanos() : electionDeadlineNanos();
   }
 
   @Override
@@ -273,13 +275,13 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     if (leadership != null) {
       return leadership.propose(command);
     }
-    send(leader, new MultiPaxosMessage.ForwardProposal(latest, command));
+    send(leader, new MultiPaxosMessage.ForwardProposal(highestNumberSeen, command));
     return 0;
   }
 
   @Override
   public void requestReadIndex(NodeId leader, long token) {
-    send(leader, new MultiPaxosMessage.ReadRequest(latest, token));
+    send(leader, new MultiPaxosMessage.ReadRequest(highestNumberSeen, token));
   }
 
   @Override

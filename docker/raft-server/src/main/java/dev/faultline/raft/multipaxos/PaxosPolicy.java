@@ -12,7 +12,7 @@ public interface PaxosPolicy extends NodePolicy, PaxosRules {
    * those that it recovered from earlier proposers. The latter may or may not be chosen, and are
    * settled by proposing them again.
    */
-  default long readSlot(long learnt, long recovered) {
-    return Math.max(learnt, recovered);
+  default long readSlot(long learnedSlot, long recoveredSlot) {
+    return Math.max(learnedSlot, recoveredSlot);
   }
 }

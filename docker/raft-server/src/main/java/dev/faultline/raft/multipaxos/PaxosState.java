@@ -10,13 +10,13 @@ import java.util.List;
  * The durable state of a Paxos node other than its log: the highest proposal number seen, the
  * promised number, and the last accepted proposal for each slot beyond the log.
  */
-public record PaxosState(long latest, long promised, List<Proposal<Entry>> accepted)
+public record PaxosState(long highestNumberSeen, long promised, List<Proposal<Entry>> accepted)
     implements DurableState {
 
   public static final PaxosState INITIAL = new PaxosState(0, 0, List.of());
 
   /** The first byte of the serialized state, which distinguishes it from a Raft node's state. */
-  private static final byte MARK = 'P';
+  private static final byte TYPE_TAG = 'P';
 
   public PaxosState {
     accepted = List.copyOf(accepted);
@@ -24,7 +24,7 @@ public record PaxosState(long latest, long promised, List<Proposal<Entry>> accep
 
   @Override
   public long term() {
-    return latest;
+    return highestNumberSeen;
   }
 
   @Override
@@ -34,12 +34,12 @@ public record PaxosState(long latest, long promised, List<Proposal<Entry>> accep
 
   @Override
   public void write(ByteBuffer out) {
-    out.put(MARK).putLong(latest).putLong(promised);
+    out.put(TYPE_TAG).putLong(highestNumberSeen).putLong(promised);
     ProposalCodec.write(out, accepted);
   }
 
   static PaxosState read(ByteBuffer in) {
-    if (in.get() != MARK) {
+    if (in.get() != TYPE_TAG) {
       throw new IllegalArgumentException(
           "this is no state of a Paxos node; did the node run another protocol before?");
     }

@@ -16,30 +16,31 @@ final class PreparePhase {
   final long number;
   private final PaxosNode node;
   private final Map<NodeId, List<Proposal<Entry>>> promises = new TreeMap<>();
-  private long repeatNanos;
+  private long nextRetransmitNanos;
 
   PreparePhase(PaxosNode node, long number) {
     this.node = node;
     this.number = number;
   }
 
-  long repeatNanos() {
-    return repeatNanos;
+  long nextRetransmitNanos() {
+    return nextRetransmitNanos;
   }
 
   void sendPrepare() {
-    repeatNanos = node.nowNanos() + node.config().heartbeat().toNanos();
+    nextRetransmitNanos = node.nowNanos() + node.config().heartbeat().toNanos();
     node.configuration().voters().forEach(this::sendPrepare);
   }
 
   void sendPrepare(NodeId acceptor) {
     if (!promises.containsKey(acceptor)) {
-      node.disk.hold(acceptor, new MultiPaxosMessage.Prepare(number, node.chosen.lastIndex() + 1));
+      node.disk.sendWhenDurable(
+          acceptor, new MultiPaxosMessage.Prepare(number, node.chosen.lastIndex() + 1));
     }
   }
 
   /** Records a promise, and returns whether a majority has now promised. */
-  boolean isDoneWith(NodeId from, MultiPaxosMessage.Promise promise) {
+  boolean recordPromise(NodeId from, MultiPaxosMessage.Promise promise) {
     if (promise.number() == number) {
       promises.put(from, promise.accepted());
     }
@@ -52,7 +53,7 @@ final class PreparePhase {
    * before the last such slot is filled with a no-op, so that later slots do not wait forever
    * (Paxos Made Simple, section 3).
    */
-  List<Entry> unfinished(long firstSlot) {
+  List<Entry> entriesToRepropose(long firstSlot) {
     NavigableMap<Long, List<Proposal<Entry>>> bySlot = new TreeMap<>();
     for (List<Proposal<Entry>> accepted : promises.values()) {
       for (Proposal<Entry> each : accepted) {
@@ -62,8 +63,8 @@ final class PreparePhase {
     long lastSlot = bySlot.isEmpty() ? 0 : bySlot.lastKey();
     List<Entry> entries = new ArrayList<>();
     for (long slot = firstSlot; slot <= lastSlot; slot++) {
-      Entry nothing = new Entry(slot, number, new Payload.NoOp());
-      entries.add(node.policy.valueToPropose(bySlot.getOrDefault(slot, List.of()), nothing));
+      Entry noOp = new Entry(slot, number, new Payload.NoOp());
+      entries.add(node.policy.valueToPropose(bySlot.getOrDefault(slot, List.of()), noOp));
     }
     return entries;
   }

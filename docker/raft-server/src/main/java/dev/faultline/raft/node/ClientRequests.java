@@ -18,10 +18,10 @@ final class ClientRequests<R> implements ConsensusNode<R> {
   private static final int MAX_PROPOSAL_BYTES = 16 << 20;
   private static final int MAX_READS = 20_000;
 
-  private final Semaphore proposals = new Semaphore(MAX_PROPOSALS);
-  private final Semaphore proposalBytes;
-  private final Semaphore reads = new Semaphore(MAX_READS);
-  private final Predicate<NodeEvent<R>> intake;
+  private final Semaphore proposalPermits = new Semaphore(MAX_PROPOSALS);
+  private final Semaphore proposalBytePermits;
+  private final Semaphore readPermits = new Semaphore(MAX_READS);
+  private final Predicate<NodeEvent<R>> eventSink;
   private final Supplier<ConsensusStatus> status;
   private final NodeMetrics metrics;
 
@@ -32,12 +32,12 @@ final class ClientRequests<R> implements ConsensusNode<R> {
    *     lower
    */
   ClientRequests(
-      Predicate<NodeEvent<R>> intake,
+      Predicate<NodeEvent<R>> eventSink,
       Supplier<ConsensusStatus> status,
       int maxHeldBytes,
       NodeMetrics metrics) {
-    this.proposalBytes = new Semaphore(Math.min(MAX_PROPOSAL_BYTES, maxHeldBytes));
-    this.intake = intake;
+    this.proposalBytePermits = new Semaphore(Math.min(MAX_PROPOSAL_BYTES, maxHeldBytes));
+    this.eventSink = eventSink;
     this.status = status;
     this.metrics = metrics;
   }
@@ -45,44 +45,44 @@ final class ClientRequests<R> implements ConsensusNode<R> {
   @Override
   public CompletionStage<R> propose(byte[] command) {
     if (command.length > MAX_COMMAND_BYTES) {
-      return refused(Reason.TOO_LARGE);
+      return rejectProposal(Reason.TOO_LARGE);
     }
-    if (!proposals.tryAcquire()) {
-      return refused(Reason.TOO_MANY_REQUESTS);
+    if (!proposalPermits.tryAcquire()) {
+      return rejectProposal(Reason.TOO_MANY_REQUESTS);
     }
-    if (!proposalBytes.tryAcquire(command.length)) {
-      proposals.release();
-      return refused(Reason.TOO_MANY_REQUESTS);
+    if (!proposalBytePermits.tryAcquire(command.length)) {
+      proposalPermits.release();
+      return rejectProposal(Reason.TOO_MANY_REQUESTS);
     }
-    var answer = new CompletableFuture<R>();
+    var result = new CompletableFuture<R>();
     var unused =
-        answer.whenComplete((unused2, unused3) -> {
-          proposals.release();
-          proposalBytes.release(command.length);
+        result.whenComplete((unused2, unused3) -> {
+          proposalPermits.release();
+          proposalBytePermits.release(command.length);
         });
-    submit(new NodeEvent.Proposed<>(command, answer));
-    return answer;
+    submit(new NodeEvent.Proposed<>(command, result));
+    return result;
   }
 
-  private CompletionStage<R> refused(Reason reason) {
+  private CompletionStage<R> rejectProposal(Reason reason) {
     metrics.failedProposals.increment();
     return CompletableFuture.failedStage(new DroppedException(reason, true));
   }
 
   @Override
   public CompletionStage<Long> readIndex() {
-    if (!reads.tryAcquire()) {
+    if (!readPermits.tryAcquire()) {
       return CompletableFuture.failedStage(new DroppedException(Reason.TOO_MANY_REQUESTS, false));
     }
-    var answer = new CompletableFuture<Long>();
-    var unused = answer.whenComplete((unused2, unused3) -> reads.release());
-    submit(new NodeEvent.ReadRequested<>(answer));
-    return answer;
+    var result = new CompletableFuture<Long>();
+    var unused = result.whenComplete((unused2, unused3) -> readPermits.release());
+    submit(new NodeEvent.ReadRequested<>(result));
+    return result;
   }
 
   private void submit(NodeEvent<R> event) {
-    if (!intake.test(event)) {
-      Node.refuse(event);
+    if (!eventSink.test(event)) {
+      Node.rejectAsStopped(event);
     }
   }
 
@@ -92,6 +92,6 @@ final class ClientRequests<R> implements ConsensusNode<R> {
   }
 
   int proposalsInFlight() {
-    return MAX_PROPOSALS - proposals.availablePermits();
+    return MAX_PROPOSALS - proposalPermits.availablePermits();
   }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class DiskWriter {
 
   /** A task for the disk thread. If one fails, nothing is ever written again. */
-  private interface Work {
+  private interface DiskTask {
     void run() throws Throwable;
   }
 
@@ -38,31 +38,31 @@ final class DiskWriter {
    * The longest write that may block the node's thread. A heartbeat delayed this long is still on
    * time.
    */
-  private static final long QUICK_NANOS = 2_000_000;
+  private static final long MAX_INLINE_WRITE_NANOS = 2_000_000;
 
   private final LogStorage storage;
   private final NodePolicy policy;
   private final Executor node;
-  private final LongConsumer persisted;
-  private final Consumer<Compaction> compacted;
-  private final FatalErrorHandler fatal;
-  private final BlockingQueue<Work> queue = new LinkedBlockingQueue<>();
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final LongConsumer onPersisted;
+  private final Consumer<Compaction> onCompacted;
+  private final FatalErrorHandler onFatal;
+  private final BlockingQueue<DiskTask> queue = new LinkedBlockingQueue<>();
+  private final CompletableFuture<Void> terminated = new CompletableFuture<>();
   private final Thread thread;
 
   /**
    * The writes collected by the node's thread, which it performs or hands over after the current
    * step.
    */
-  private List<Effect.Persist> gathered = new ArrayList<>();
+  private List<Effect.Persist> pendingWrites = new ArrayList<>();
 
   /**
    * The number of tasks that the disk thread has not finished. While it is zero, the node's thread
    * owns the storage.
    */
-  private final AtomicInteger handedOver = new AtomicInteger();
+  private final AtomicInteger unfinishedTasks = new AtomicInteger();
 
-  private volatile boolean isQuick;
+  private volatile boolean isDiskFast;
 
   // Confined to the disk thread.
   private final List<Effect.Persist> batch = new ArrayList<>();
@@ -70,22 +70,22 @@ final class DiskWriter {
   private boolean stopped;
 
   /** The sequence number of the last submitted write, which may still be pending. */
-  private volatile long submitted;
+  private volatile long lastSubmittedSequence;
 
   DiskWriter(
       String name,
       LogStorage storage,
       NodePolicy policy,
-      Executor node,
-      LongConsumer persisted,
-      Consumer<Compaction> compacted,
-      FatalErrorHandler fatal) {
+      Executor nodeThread,
+      LongConsumer onPersisted,
+      Consumer<Compaction> onCompacted,
+      FatalErrorHandler onFatal) {
     this.storage = storage;
     this.policy = policy;
-    this.node = node;
-    this.persisted = persisted;
-    this.compacted = compacted;
-    this.fatal = fatal;
+    this.node = nodeThread;
+    this.onPersisted = onPersisted;
+    this.onCompacted = onCompacted;
+    this.onFatal = onFatal;
     this.thread = Thread.ofPlatform().name(name).unstarted(this::run);
   }
 
@@ -95,15 +95,15 @@ final class DiskWriter {
 
   /** Queues a write. Like {@link #submit(Compaction)}, it must be called on the node's thread. */
   void submit(Effect.Persist persist) {
-    submitted = persist.sequence();
-    if (!policy.keeps(Rule.HAND_OVER_WRITES)) {
+    lastSubmittedSequence = persist.sequence();
+    if (!policy.keeps(Rule.SAFE_BUFFER_HANDOFF)) {
       batch.add(persist);
-      handOver(() -> {});
+      runOnDiskThread(() -> {});
       return;
     }
-    gathered.add(persist);
-    if (gathered.size() == 1) {
-      afterStep(this::writeGathered);
+    pendingWrites.add(persist);
+    if (pendingWrites.size() == 1) {
+      afterStep(this::flushPendingWrites);
     }
   }
 
@@ -112,7 +112,7 @@ final class DiskWriter {
    * higher term than the stored one.
    */
   void submit(Compaction next) {
-    afterStep(() -> handOver(() -> compaction = next));
+    afterStep(() -> runOnDiskThread(() -> compaction = next));
   }
 
   /**
@@ -122,26 +122,29 @@ final class DiskWriter {
     node.execute(() -> node.execute(work));
   }
 
-  private void handOver(Work work) {
-    handedOver.incrementAndGet();
+  private void runOnDiskThread(DiskTask work) {
+    unfinishedTasks.incrementAndGet();
     queue.add(work);
   }
 
-  private void writeGathered() {
-    List<Effect.Persist> next = gathered;
-    gathered = new ArrayList<>();
-    boolean isLarge = false;
+  private void flushPendingWrites() {
+    List<Effect.Persist> next = pendingWrites;
+    pendingWrites = new ArrayList<>();
+    boolean hasSnapshot = false;
     for (Effect.Persist persist : next) {
-      isLarge |= persist.snapshot() != null;
+      hasSnapshot |= persist.snapshot() != null;
     }
-    if (!isQuick || isLarge || handedOver.get() > 0 || !policy.keeps(Rule.REPORT_WHAT_WAS_SYNCED)) {
-      handOver(() -> batch.addAll(next));
+    if (!isDiskFast
+        || hasSnapshot
+        || unfinishedTasks.get() > 0
+        || !policy.keeps(Rule.REPORT_ONLY_SYNCED_WRITES)) {
+      runOnDiskThread(() -> batch.addAll(next));
       return;
     }
     try {
       write(next);
     } catch (Throwable e) {
-      handOver(() -> {
+      runOnDiskThread(() -> {
         throw e;
       });
     }
@@ -149,33 +152,33 @@ final class DiskWriter {
 
   private void run() {
     try {
-      int taken = 0;
+      int tasksRun = 0;
       while (!stopped) {
         if (compaction == null) {
           queue.take().run();
-          taken++;
+          tasksRun++;
         }
-        for (Work next = queue.poll(); next != null; next = queue.poll()) {
+        for (DiskTask next = queue.poll(); next != null; next = queue.poll()) {
           next.run();
-          taken++;
+          tasksRun++;
         }
         write(batch);
         batch.clear();
-        if (compaction != null && !storage.compactMore(compaction)) {
-          compacted.accept(compaction);
+        if (compaction != null && !storage.continueCompaction(compaction)) {
+          onCompacted.accept(compaction);
           compaction = null;
         }
         if (compaction == null) {
-          handedOver.addAndGet(-taken);
-          taken = 0;
+          unfinishedTasks.addAndGet(-tasksRun);
+          tasksRun = 0;
         }
       }
     } catch (InterruptedException e) {
-      fatal.fatal("the disk thread was interrupted", e);
+      onFatal.fatal("the disk thread was interrupted", e);
     } catch (Throwable e) {
-      fatal.fatal(String.valueOf(e.getMessage()), e);
+      onFatal.fatal(String.valueOf(e.getMessage()), e);
     } finally {
-      ended.complete(null);
+      terminated.complete(null);
     }
   }
 
@@ -183,16 +186,17 @@ final class DiskWriter {
     if (!writes.isEmpty()) {
       long startNanos = System.nanoTime();
       storage.write(writes);
-      isQuick = System.nanoTime() - startNanos < QUICK_NANOS;
+      isDiskFast = System.nanoTime() - startNanos < MAX_INLINE_WRITE_NANOS;
       long written = writes.getLast().sequence();
-      persisted.accept(policy.keeps(Rule.REPORT_WHAT_WAS_SYNCED) ? written : submitted);
+      onPersisted.accept(
+          policy.keeps(Rule.REPORT_ONLY_SYNCED_WRITES) ? written : lastSubmittedSequence);
     }
   }
 
   /** Completes the submitted writes and stops the disk thread. Not interruptible. */
   void close() {
-    CompletableFuture.runAsync(this::writeGathered, node).join();
+    CompletableFuture.runAsync(this::flushPendingWrites, node).join();
     queue.add(() -> stopped = true);
-    ended.join();
+    terminated.join();
   }
 }

@@ -31,30 +31,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostedNode<R> {
 
-  public interface Host extends NodeLoop.Timing {
+  public interface Host extends NodeLoop.Scheduler {
 
     RandomGenerator random();
 
     @Override
-    default long draw() {
+    default long nextEntropy() {
       return random().nextLong();
     }
 
     void send(NodeId to, Message message);
 
     /** Returns whether a node that starts with an empty disk joins an existing cluster. */
-    default boolean joins() {
+    default boolean joinsExistingCluster() {
       return false;
     }
 
     /** Runs {@code task} once everything synced so far has reached the disk. */
-    void onceDurable(Runnable task);
+    void whenDurable(Runnable task);
 
     /**
      * Creates the node's protocol state machine, which a host may wrap in order to observe it.
      * Called once.
      */
-    default Consensus begin(BootState boot, Supplier<Consensus> consensus) {
+    default Consensus createConsensus(BootState boot, Supplier<Consensus> consensus) {
       return consensus.get();
     }
   }
@@ -82,7 +82,9 @@ public final class HostedNode<R> {
         LogStorage.open(
             directory,
             self,
-            host.joins() ? BootState.newcomer(NANOSECONDS.toMillis(host.nowNanos())) : 1,
+            host.joinsExistingCluster()
+                ? BootState.joinerIncarnation(NANOSECONDS.toMillis(host.nowNanos()))
+                : 1,
             protocol,
             host.random(),
             host::nowNanos,
@@ -91,7 +93,7 @@ public final class HostedNode<R> {
     long nowNanos = host.nowNanos();
     long entropy = host.random().nextLong();
     Consensus consensus =
-        host.begin(
+        host.createConsensus(
             opened.boot(),
             () -> protocol.begin(self, configuration, opened.boot(), nowNanos, entropy));
     node =
@@ -101,10 +103,10 @@ public final class HostedNode<R> {
             protocol.policy(),
             snapshots,
             stateMachine,
-            new Surroundings(),
+            new HostIo(),
             new NodeMetrics(new Metrics()));
     loop = new NodeLoop<>(node, host);
-    clients = node.clients(loop::take);
+    clients = node.clients(loop::submit);
     loop.scheduleWakeUp();
   }
 
@@ -117,10 +119,10 @@ public final class HostedNode<R> {
   }
 
   public void receive(NodeId from, Message message) {
-    loop.take(new NodeEvent.Arrived<>(from, message));
+    loop.submit(new NodeEvent.MessageReceived<>(from, message));
   }
 
-  private final class Surroundings implements Node.World {
+  private final class HostIo implements Node.Io {
 
     @Override
     public void send(NodeId to, Message message) {
@@ -131,19 +133,19 @@ public final class HostedNode<R> {
     @Override
     public void persist(Effect.Persist persist) {
       unwritten.add(persist);
-      wantWrite();
+      scheduleWrite();
     }
 
     @Override
     public void compact(Compaction next) {
       compaction = next;
-      wantWrite();
+      scheduleWrite();
     }
 
-    private void wantWrite() {
+    private void scheduleWrite() {
       if (!writing) {
         writing = true;
-        host.at(host.nowNanos(), this::write);
+        host.scheduleAt(host.nowNanos(), this::write);
       }
     }
 
@@ -153,18 +155,18 @@ public final class HostedNode<R> {
       boolean compacted;
       try {
         storage.write(batch);
-        compacted = compaction != null && !storage.compactMore(compaction);
+        compacted = compaction != null && !storage.continueCompaction(compaction);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
       Compaction done = compacted ? compaction : null;
       compaction = compacted ? null : compaction;
-      host.onceDurable(() -> {
+      host.whenDurable(() -> {
         if (!batch.isEmpty()) {
-          loop.take(new NodeEvent.Persisted<>(batch.getLast().sequence()));
+          loop.submit(new NodeEvent.Persisted<>(batch.getLast().sequence()));
         }
         if (done != null) {
-          loop.take(new NodeEvent.Compacted<>(done, storage.snapshotBytes()));
+          loop.submit(new NodeEvent.Compacted<>(done, storage.snapshotBytes()));
         }
         if (unwritten.isEmpty() && compaction == null) {
           writing = false;

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class Node<R> {
 
   /** Receives a node's outgoing messages and disk writes. Its methods must not block. */
-  public interface World {
+  public interface Io {
 
     void send(NodeId to, Message message);
 
@@ -58,7 +58,7 @@ public final class Node<R> {
   private final int maxHeldBytes;
   private final long incarnation;
   private final NodePolicy policy;
-  private final World world;
+  private final Io io;
   private final Snapshots snapshots;
   private final StateMachine<R> stateMachine;
   private final NodeMetrics metrics;
@@ -72,7 +72,7 @@ public final class Node<R> {
       NodePolicy policy,
       SnapshotConfig snapshotConfig,
       StateMachine<R> stateMachine,
-      World world,
+      Io io,
       NodeMetrics metrics) {
     this.consensus = consensus;
     this.status = consensus::status;
@@ -80,11 +80,11 @@ public final class Node<R> {
     this.maxHeldBytes = snapshotConfig.maxHeldBytes();
     this.incarnation = boot.incarnation();
     this.policy = policy;
-    this.world = world;
+    this.io = io;
     this.stateMachine = stateMachine;
     this.metrics = metrics;
     this.snapshots =
-        new Snapshots(consensus, stateMachine, world, incarnation, snapshotConfig, metrics);
+        new Snapshots(consensus, stateMachine, io, incarnation, snapshotConfig, metrics);
     if (boot.snapshot() != null) {
       snapshots.restore(boot.snapshot());
     }
@@ -103,7 +103,7 @@ public final class Node<R> {
         inputs.add(input);
       }
     }
-    for (byte[] command : stateMachine.due(nowNanos, status)) {
+    for (byte[] command : stateMachine.dueCommands(nowNanos, status)) {
       inputs.add(new Input.Propose(proposals.add(new CompletableFuture<>()), command));
     }
     // Tick last, so that a queued heartbeat is processed before the election timeout is checked.
@@ -121,72 +121,74 @@ public final class Node<R> {
 
   private @Nullable Input input(NodeEvent<R> event, long nowNanos) {
     return switch (event) {
-      case NodeEvent.Arrived<R>(NodeId from, SnapshotMessage message) ->
-          snapshots.take(from, message, nowNanos);
-      case NodeEvent.Arrived<R> arrived -> new Input.Receive(arrived.from(), arrived.message());
+      case NodeEvent.MessageReceived<R>(NodeId from, SnapshotMessage message) ->
+          snapshots.receive(from, message, nowNanos);
+      case NodeEvent.MessageReceived<R> received ->
+          new Input.Receive(received.from(), received.message());
       case NodeEvent.Proposed<R> proposed ->
           new Input.Propose(proposals.add(proposed.answer()), proposed.command());
       case NodeEvent.ReadRequested<R> read -> new Input.Read(reads.add(read.answer()));
       case NodeEvent.Persisted<R> persisted -> new Input.Persisted(persisted.sequence());
       case NodeEvent.Compacted<R> done -> snapshots.written(done, nowNanos);
-      case NodeEvent.Ending<R> unused -> new Input.TransferLeadership();
+      case NodeEvent.ShuttingDown<R> unused -> new Input.TransferLeadership();
     };
   }
 
   private void run(Effect effect) {
     switch (effect) {
-      case Effect.Send(NodeId to, Message message) -> world.send(to, message);
+      case Effect.Send(NodeId to, Message message) -> io.send(to, message);
       case Effect.Persist persist -> {
         if (persist.snapshot() != null) {
           snapshots.restore(persist.snapshot());
         }
-        world.persist(persist);
+        io.persist(persist);
       }
-      case Effect.SendSnapshot(NodeId to) -> snapshots.wantedBy(to);
+      case Effect.SendSnapshot(NodeId to) -> snapshots.scheduleSendTo(to);
       case Effect.Apply(Entry entry, boolean duplicate) -> apply(entry, duplicate);
-      case Effect.Appended(Entry entry) -> appended(entry);
+      case Effect.Appended(Entry entry) -> onAppended(entry);
       case Effect.ProposalDropped(long sequence, boolean definite) -> drop(sequence, definite);
       case Effect.ReadReady(long token, long index) -> reads.complete(token, index);
       case Effect.ReadDropped(long token) ->
           reads.fail(token, new DroppedException(Reason.GIVEN_UP, false));
       case Effect.RoleChanged changed -> {
         log.info("{} in term {}, leader {}", changed.role(), changed.term(), changed.leader());
-        metrics.leaderIs(changed.leader());
-        snapshots.roleIs(changed.role());
+        metrics.recordLeader(changed.leader());
+        snapshots.onRoleChanged(changed.role());
       }
     }
   }
 
   private void apply(Entry entry, boolean duplicate) {
-    snapshots.applied(entry);
+    snapshots.onApplied(entry);
     if (!(entry.payload() instanceof Payload.Command(ProposalId id, byte[] command))) {
       stateMachine.skip(entry.index(), entry.term());
     } else if (duplicate) {
       stateMachine.skip(entry.index(), entry.term());
-      if (isOwn(id)) {
+      if (isLocalProposal(id)) {
         drop(id.sequence(), false); // No-op if another copy has already answered the client.
       }
     } else {
       R result = stateMachine.apply(entry.index(), entry.term(), command);
-      if (isOwn(id)) {
+      if (isLocalProposal(id)) {
         proposals.complete(id.sequence(), result);
       }
     }
   }
 
-  private void appended(Entry entry) {
+  private void onAppended(Entry entry) {
     if (!policy.keeps(Rule.ANSWER_ONLY_WHEN_APPLIED)
         && entry.payload() instanceof Payload.Command(ProposalId id, byte[] command)
-        && isOwn(id)
+        && isLocalProposal(id)
         && proposals.contains(id.sequence())) {
       proposals.complete(id.sequence(), stateMachine.preview(command));
     }
   }
 
-  private boolean isOwn(ProposalId id) {
-    boolean thisLife = id.incarnation() == incarnation || !policy.keeps(Rule.ANSWER_FOR_THIS_LIFE);
-    boolean thisNode = id.origin().equals(self) || !policy.keeps(Rule.ANSWER_FOR_THIS_NODE);
-    return thisLife && thisNode;
+  private boolean isLocalProposal(ProposalId id) {
+    boolean sameIncarnation =
+        id.incarnation() == incarnation || !policy.keeps(Rule.MATCH_PROPOSAL_INCARNATION);
+    boolean sameNode = id.origin().equals(self) || !policy.keeps(Rule.MATCH_PROPOSAL_ORIGIN);
+    return sameIncarnation && sameNode;
   }
 
   private void drop(long sequence, boolean definite) {
@@ -197,11 +199,11 @@ public final class Node<R> {
   }
 
   /**
-   * Returns the client interface of this node. {@code intake} must return false once the node has
-   * stopped.
+   * Returns the client interface of this node. {@code eventSink} must return false once the node
+   * has stopped.
    */
-  public ConsensusNode<R> clients(Predicate<NodeEvent<R>> intake) {
-    return new ClientRequests<>(intake, this::status, maxHeldBytes, metrics);
+  public ConsensusNode<R> clients(Predicate<NodeEvent<R>> eventSink) {
+    return new ClientRequests<>(eventSink, this::status, maxHeldBytes, metrics);
   }
 
   public long nextDeadlineNanos() {
@@ -212,30 +214,30 @@ public final class Node<R> {
     return consensus.status();
   }
 
-  public void end(List<NodeEvent<R>> unseen) {
-    for (NodeEvent<R> event : unseen) {
-      refuse(event);
+  public void end(List<NodeEvent<R>> unprocessed) {
+    for (NodeEvent<R> event : unprocessed) {
+      rejectAsStopped(event);
     }
     proposals.failAll(() -> new DroppedException(Reason.STOPPED, false));
     reads.failAll(() -> new DroppedException(Reason.STOPPED, false));
   }
 
-  static <R> void refuse(NodeEvent<R> event) {
+  static <R> void rejectAsStopped(NodeEvent<R> event) {
     switch (event) {
       case NodeEvent.Proposed<R> proposed ->
           proposed.answer().completeExceptionally(new DroppedException(Reason.STOPPED, true));
       case NodeEvent.ReadRequested<R> read ->
           read.answer().completeExceptionally(new DroppedException(Reason.STOPPED, false));
-      case NodeEvent.Arrived<R> unused -> {}
+      case NodeEvent.MessageReceived<R> unused -> {}
       case NodeEvent.Persisted<R> unused -> {}
       case NodeEvent.Compacted<R> unused -> {}
-      case NodeEvent.Ending<R> unused -> {}
+      case NodeEvent.ShuttingDown<R> unused -> {}
     }
   }
 
   public sealed interface NodeEvent<R> {
 
-    record Arrived<R>(NodeId from, Message message) implements NodeEvent<R> {}
+    record MessageReceived<R>(NodeId from, Message message) implements NodeEvent<R> {}
 
     @SuppressWarnings("ArrayRecordComponent") // Opaque bytes; events are never compared.
     record Proposed<R>(byte[] command, CompletableFuture<R> answer) implements NodeEvent<R> {}
@@ -245,7 +247,7 @@ public final class Node<R> {
     record Persisted<R>(long sequence) implements NodeEvent<R> {}
 
     /** Announces that the node is about to shut down, and should transfer its leadership first. */
-    record Ending<R>() implements NodeEvent<R> {}
+    record ShuttingDown<R>() implements NodeEvent<R> {}
 
     /**
      * Reports that a snapshot is durable. Entries up to {@code index} may have been removed from

@@ -9,14 +9,14 @@ import java.time.Duration;
 /**
  * The protocol-independent configuration of a node.
  *
- * @param firstMembers the initial members of the cluster; the node's peers may include others
- * @param joins whether the node joins an existing cluster if its disk is empty
+ * @param initialMembers the initial members of the cluster; the node's peers may include others
+ * @param joinsExistingCluster whether the node joins an existing cluster if its disk is empty
  * @param fsyncDelay an artificial delay added to each sync
  */
 public record NodeConfig(
     TransportConfig transport,
-    Configuration firstMembers,
-    boolean joins,
+    Configuration initialMembers,
+    boolean joinsExistingCluster,
     Path dataDirectory,
     Duration fsyncDelay,
     SnapshotConfig snapshots) {
@@ -40,18 +40,18 @@ public record NodeConfig(
   public record SnapshotConfig(
       long count, long catchUpEntries, int maxPartBytes, int maxHeldBytes) {
 
-    public static final long COUNT = 10_000;
-    public static final long CATCH_UP_ENTRIES = 5_000;
-    public static final int ANY_SIZE = Integer.MAX_VALUE;
+    public static final long DEFAULT_COUNT = 10_000;
+    public static final long DEFAULT_CATCH_UP_ENTRIES = 5_000;
+    public static final int UNLIMITED = Integer.MAX_VALUE;
 
-    public static final SnapshotConfig STANDARD =
-        new SnapshotConfig(COUNT, CATCH_UP_ENTRIES, ANY_SIZE);
+    public static final SnapshotConfig DEFAULT =
+        new SnapshotConfig(DEFAULT_COUNT, DEFAULT_CATCH_UP_ENTRIES, UNLIMITED);
 
     public SnapshotConfig(long count, long catchUpEntries, int maxPartBytes) {
-      this(count, catchUpEntries, maxPartBytes, ANY_SIZE);
+      this(count, catchUpEntries, maxPartBytes, UNLIMITED);
     }
 
-    public SnapshotConfig holding(int bytes) {
+    public SnapshotConfig withMaxHeldBytes(int bytes) {
       return new SnapshotConfig(count, catchUpEntries, maxPartBytes, bytes);
     }
   }

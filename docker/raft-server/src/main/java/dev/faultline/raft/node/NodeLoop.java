@@ -9,44 +9,44 @@ import java.util.List;
  */
 final class NodeLoop<R> {
 
-  interface Timing {
+  interface Scheduler {
 
     long nowNanos();
 
-    long draw();
+    long nextEntropy();
 
-    void at(long timeNanos, Runnable task);
+    void scheduleAt(long timeNanos, Runnable task);
   }
 
   private final Node<R> node;
-  private final Timing timing;
+  private final Scheduler scheduler;
   private final Runnable step = this::step;
   private List<NodeEvent<R>> events = new ArrayList<>();
 
   /**
    * The event list of the previous step. It is reused because there can be one step per message.
    */
-  private List<NodeEvent<R>> taken = new ArrayList<>();
+  private List<NodeEvent<R>> spareEvents = new ArrayList<>();
 
-  private long wakesNanos = Long.MAX_VALUE;
+  private long wakeUpNanos = Long.MAX_VALUE;
 
-  NodeLoop(Node<R> node, Timing timing) {
+  NodeLoop(Node<R> node, Scheduler scheduler) {
     this.node = node;
-    this.timing = timing;
+    this.scheduler = scheduler;
   }
 
-  boolean take(NodeEvent<R> event) {
+  boolean submit(NodeEvent<R> event) {
     if (events.isEmpty()) {
-      timing.at(timing.nowNanos(), step);
+      scheduler.scheduleAt(scheduler.nowNanos(), step);
     }
     return events.add(event);
   }
 
   private void step() {
     List<NodeEvent<R>> batch = events;
-    events = taken;
-    taken = batch;
-    node.step(batch, timing.nowNanos(), timing.draw());
+    events = spareEvents;
+    spareEvents = batch;
+    node.step(batch, scheduler.nowNanos(), scheduler.nextEntropy());
     batch.clear();
     scheduleWakeUp();
   }
@@ -57,18 +57,18 @@ final class NodeLoop<R> {
    */
   void scheduleWakeUp() {
     long deadlineNanos = node.nextDeadlineNanos();
-    if (deadlineNanos < wakesNanos) {
-      wakesNanos = deadlineNanos;
-      timing.at(deadlineNanos, () -> wake(deadlineNanos));
+    if (deadlineNanos < wakeUpNanos) {
+      wakeUpNanos = deadlineNanos;
+      scheduler.scheduleAt(deadlineNanos, () -> wake(deadlineNanos));
     }
   }
 
-  private void wake(long setForNanos) {
-    if (setForNanos != wakesNanos) {
+  private void wake(long scheduledNanos) {
+    if (scheduledNanos != wakeUpNanos) {
       return; // This timer was superseded by an earlier deadline.
     }
-    wakesNanos = Long.MAX_VALUE;
-    if (node.nextDeadlineNanos() <= timing.nowNanos()) {
+    wakeUpNanos = Long.MAX_VALUE;
+    if (node.nextDeadlineNanos() <= scheduler.nowNanos()) {
       step();
     } else {
       scheduleWakeUp();

@@ -71,15 +71,15 @@ public final class NodeMetrics {
   }
 
   void snapshotSent(NodeId to) {
-    count("send", "To", to);
+    countTransfer("send", "To", to);
   }
 
   void snapshotReceived(NodeId from) {
-    count("receive", "From", from);
+    countTransfer("receive", "From", from);
   }
 
   /** Counts a snapshot transfer. Must be called on the node's thread. */
-  private void count(String direction, String label, NodeId peer) {
+  private void countTransfer(String direction, String label, NodeId peer) {
     transfers
         .computeIfAbsent(
             direction + peer,
@@ -92,7 +92,7 @@ public final class NodeMetrics {
   }
 
   /** Counts a leader change, as etcd does, if {@code leader} differs from the last known leader. */
-  void leaderIs(@Nullable NodeId leader) {
+  void recordLeader(@Nullable NodeId leader) {
     if (leader != null && !leader.equals(lastLeader)) {
       leaderChanges.increment();
       lastLeader = leader;

@@ -39,7 +39,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
 
   private final AtomicBoolean failed = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final EventLoop thread;
+  private final EventLoop eventLoop;
   private final NodeClock clock;
   private final PeerTransport transport;
   private final LogStorage storage;
@@ -52,21 +52,21 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
   /** Used only for jitter, so it merely has to differ between nodes. */
   private final RandomGenerator entropy = new SplittableRandom(new SecureRandom().nextLong());
 
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
-  private volatile boolean takesEvents = true;
+  private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+  private volatile boolean acceptsEvents = true;
   private volatile ConsensusStatus status;
 
   private NodeRuntime(
       NodeConfig config,
       Protocol protocol,
       StateMachine<R> stateMachine,
-      EventLoop thread,
+      EventLoop eventLoop,
       PeerTransport transport,
       LogStorage.Opened opened,
       NodeClock clock,
       NodeMetrics metrics,
       FatalErrorHandler onFatal) {
-    this.thread = thread;
+    this.eventLoop = eventLoop;
     this.clock = clock;
     this.transport = transport;
     this.storage = opened.storage();
@@ -76,14 +76,14 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
             "raft-disk-" + config.self(),
             storage,
             protocol.policy(),
-            thread,
-            sequence -> take(new NodeEvent.Persisted<>(sequence)),
-            done -> take(new NodeEvent.Compacted<>(done, storage.snapshotBytes())),
+            eventLoop,
+            sequence -> submit(new NodeEvent.Persisted<>(sequence)),
+            done -> submit(new NodeEvent.Compacted<>(done, storage.snapshotBytes())),
             this::fail);
     var consensus =
         protocol.begin(
             config.self(),
-            config.firstMembers(),
+            config.initialMembers(),
             opened.boot(),
             clock.nanoTime(),
             entropy.nextLong());
@@ -94,28 +94,29 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
             protocol.policy(),
             config.snapshots(),
             stateMachine,
-            new Outside(),
+            new RealIo(),
             metrics);
     this.status = node.status();
-    this.loop = new NodeLoop<>(node, new Time());
+    this.loop = new NodeLoop<>(node, new EventLoopScheduler());
     this.requests =
-        new ClientRequests<>(this::take, () -> status, config.snapshots().maxHeldBytes(), metrics);
+        new ClientRequests<>(
+            this::submit, () -> status, config.snapshots().maxHeldBytes(), metrics);
   }
 
   /**
    * Submits an event from any thread, and returns false if the node has stopped. The queue needs no
    * bound: peer messages wait in their sockets, and {@link ClientRequests} limits client requests.
    */
-  private boolean take(NodeEvent<R> event) {
-    if (!takesEvents) {
+  private boolean submit(NodeEvent<R> event) {
+    if (!acceptsEvents) {
       return false;
     }
-    if (thread.inEventLoop()) {
+    if (eventLoop.inEventLoop()) {
       add(event);
       return true;
     }
     try {
-      thread.execute(() -> add(event));
+      eventLoop.execute(() -> add(event));
       return true;
     } catch (RejectedExecutionException e) {
       return false;
@@ -123,16 +124,16 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
   }
 
   private void add(NodeEvent<R> event) {
-    if (takesEvents) {
-      loop.take(event);
+    if (acceptsEvents) {
+      loop.submit(event);
     } else {
-      Node.refuse(event);
+      Node.rejectAsStopped(event);
     }
   }
 
   /** Runs a task on the node's thread. After a failure, no further tasks are run. */
   private void run(Runnable work) {
-    if (ended.isDone()) {
+    if (terminated.isDone()) {
       return;
     }
     try {
@@ -145,17 +146,17 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
   }
 
   private void end() {
-    takesEvents = false;
-    if (!ended.isDone()) {
+    acceptsEvents = false;
+    if (!terminated.isDone()) {
       loop.end();
-      ended.complete(null);
+      terminated.complete(null);
     }
   }
 
   private void stop() {
-    takesEvents = false;
-    if (!ended.isDone()) {
-      thread.execute(this::end);
+    acceptsEvents = false;
+    if (!terminated.isDone()) {
+      eventLoop.execute(this::end);
     }
   }
 
@@ -163,11 +164,11 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
    * A class rather than a lambda because it is allocated often, and C1 allocates capturing lambdas
    * through a call into the VM.
    */
-  private final class Work implements Runnable {
+  private final class GuardedTask implements Runnable {
 
     private final Runnable work;
 
-    Work(Runnable work) {
+    GuardedTask(Runnable work) {
       this.work = work;
     }
 
@@ -177,7 +178,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     }
   }
 
-  private final class Time implements NodeLoop.Timing {
+  private final class EventLoopScheduler implements NodeLoop.Scheduler {
 
     @Override
     public long nowNanos() {
@@ -185,23 +186,23 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     }
 
     @Override
-    public long draw() {
+    public long nextEntropy() {
       return entropy.nextLong();
     }
 
     @Override
-    public void at(long timeNanos, Runnable task) {
-      Runnable work = new Work(task);
+    public void scheduleAt(long timeNanos, Runnable task) {
+      Runnable work = new GuardedTask(task);
       long waitNanos = clock.nanosUntil(timeNanos);
       if (waitNanos == 0) {
-        thread.execute(work);
+        eventLoop.execute(work);
       } else {
-        var unused = thread.schedule(work, waitNanos, TimeUnit.NANOSECONDS);
+        var unused = eventLoop.schedule(work, waitNanos, TimeUnit.NANOSECONDS);
       }
     }
   }
 
-  private final class Outside implements Node.World {
+  private final class RealIo implements Node.Io {
 
     @Override
     public void send(NodeId to, Message message) {
@@ -234,7 +235,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
       Metrics registry,
       FatalErrorHandler onFatal)
       throws IOException {
-    EventLoop thread =
+    EventLoop eventLoop =
         new MultiThreadIoEventLoopGroup(
                 1,
                 new DefaultThreadFactory("raft-loop-" + config.self(), true),
@@ -249,19 +250,21 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
       transport =
           new PeerTransport(
               config.transport(),
-              thread,
+              eventLoop,
               registry,
-              SnapshotMessage.or(protocol::readMessage),
+              SnapshotMessage.decoderWithFallback(protocol::readMessage),
               (from, message) ->
                   Objects.requireNonNull(runtime.get())
-                      .take(new NodeEvent.Arrived<>(from, message)));
+                      .submit(new NodeEvent.MessageReceived<>(from, message)));
       LogStorage.Opened opened =
           LogStorage.open(
               DiskDirectory.open(config.dataDirectory())
-                  .timed(metrics.fsyncs::record)
-                  .slowed(config.fsyncDelay()),
+                  .withSyncTimer(metrics.fsyncs::record)
+                  .withSyncDelay(config.fsyncDelay()),
               config.self(),
-              config.joins() ? BootState.newcomer(System.currentTimeMillis()) : 1,
+              config.joinsExistingCluster()
+                  ? BootState.joinerIncarnation(System.currentTimeMillis())
+                  : 1,
               protocol,
               new SecureRandom(),
               System::nanoTime,
@@ -277,18 +280,26 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
           boot.log().size());
       var server =
           new NodeRuntime<>(
-              config, protocol, stateMachine, thread, transport, opened, clock, metrics, onFatal);
+              config,
+              protocol,
+              stateMachine,
+              eventLoop,
+              transport,
+              opened,
+              clock,
+              metrics,
+              onFatal);
       metrics.watch(registry, server::status, server.requests::proposalsInFlight);
       runtime.set(server);
       server.disk.start();
-      thread.execute(() -> server.run(server.loop::scheduleWakeUp));
+      eventLoop.execute(() -> server.run(server.loop::scheduleWakeUp));
       transport.start();
       return server;
     } catch (IOException | RuntimeException | Error e) {
       if (transport != null) {
         transport.close();
       }
-      end(thread);
+      end(eventLoop);
       if (storage != null) {
         storage.close();
       }
@@ -296,8 +307,9 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     }
   }
 
-  private static void end(EventLoop thread) {
-    var unused = thread.parent().shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  private static void end(EventLoop eventLoop) {
+    var unused =
+        eventLoop.parent().shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
   @Override
@@ -315,17 +327,17 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
    */
   @Override
   public ConsensusStatus status() {
-    return thread.inEventLoop() ? node.status() : status;
+    return eventLoop.inEventLoop() ? node.status() : status;
   }
 
   /** Transfers leadership, if this node is the leader and another node can take over. */
   public void transferLeadership() {
-    take(new NodeEvent.Ending<>());
+    submit(new NodeEvent.ShuttingDown<>());
   }
 
   /** Returns the node's event loop. Serving clients on it avoids thread handoffs. */
-  public EventLoop thread() {
-    return thread;
+  public EventLoop eventLoop() {
+    return eventLoop;
   }
 
   public InetSocketAddress peerAddress() {
@@ -351,9 +363,9 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
     try (storage) {
       transport.close();
       stop();
-      ended.join();
+      terminated.join();
       disk.close();
-      end(thread);
+      end(eventLoop);
     }
   }
 

@@ -25,7 +25,7 @@ final class SnapshotSender {
   private static final long RETRANSMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** The initial addition to the timeout per byte, which assumes a link of at least 10 MB/s. */
-  private static final long NANOS_FOR_EACH_BYTE = 100;
+  private static final long MIN_NANOS_PER_BYTE = 100;
 
   /**
    * The minimum size of a part from which the link speed is estimated, so that a slow link does not
@@ -40,7 +40,7 @@ final class SnapshotSender {
    * How long after the last acknowledgement the log retains the entries that follow the snapshot,
    * which the receiver needs next. An unresponsive receiver must not block compaction forever.
    */
-  private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long LOG_RETENTION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
    * How long a transfer may go unacknowledged before it is discarded, and restarted if still
@@ -51,10 +51,10 @@ final class SnapshotSender {
   /** The number of low bits of a transfer ID that count the transfers within one incarnation. */
   private static final int COUNTER_BITS = 32;
 
-  private final Node.World world;
+  private final Node.Io io;
   private final NodeMetrics metrics;
   private final Map<NodeId, Transfer> transfers = new TreeMap<>();
-  private long lastTransfer;
+  private long lastTransferId;
 
   private static final class Transfer {
 
@@ -62,20 +62,20 @@ final class SnapshotSender {
     private final Snapshot snapshot;
     private Iterator<byte[]> blocks;
     private SnapshotMessage.Part part;
-    private int wanted;
+    private int requestedPart;
 
     /** The time at which the current part was first sent. */
     private long startedNanos;
 
     private long sentNanos;
-    private long answeredNanos;
-    private long nanosForEachByte = NANOS_FOR_EACH_BYTE;
+    private long lastAckNanos;
+    private long nanosPerByte = MIN_NANOS_PER_BYTE;
     private boolean done;
 
     Transfer(long number, Snapshot snapshot, long nowNanos) {
       this.number = number;
       this.startedNanos = nowNanos;
-      this.answeredNanos = nowNanos;
+      this.lastAckNanos = nowNanos;
       this.snapshot = snapshot;
       this.blocks = snapshot.contents().iterator();
       this.part = part(0, snapshot.protocolState());
@@ -87,8 +87,7 @@ final class SnapshotSender {
     }
 
     long retransmitTimeoutNanos() {
-      return Math.min(
-          RETRANSMIT_NANOS + part.bytes().length * nanosForEachByte, MAX_RETRANSMIT_NANOS);
+      return Math.min(RETRANSMIT_NANOS + part.bytes().length * nanosPerByte, MAX_RETRANSMIT_NANOS);
     }
 
     /**
@@ -98,44 +97,44 @@ final class SnapshotSender {
     void arrived(long nowNanos) {
       int sizeBytes = part.bytes().length;
       if (sizeBytes >= MIN_SAMPLE_BYTES) {
-        nanosForEachByte = Math.max(NANOS_FOR_EACH_BYTE, (nowNanos - startedNanos) / sizeBytes);
+        nanosPerByte = Math.max(MIN_NANOS_PER_BYTE, (nowNanos - startedNanos) / sizeBytes);
       }
       startedNanos = nowNanos;
     }
 
-    boolean turnToWanted() {
-      if (wanted < part.number()) {
+    boolean seekToRequestedPart() {
+      if (requestedPart < part.number()) {
         blocks = snapshot.contents().iterator();
         part = part(0, snapshot.protocolState());
       }
-      while (part.number() < wanted && !part.last()) {
+      while (part.number() < requestedPart && !part.last()) {
         part = part(part.number() + 1, blocks.next());
       }
-      return part.number() == wanted;
+      return part.number() == requestedPart;
     }
   }
 
-  SnapshotSender(Node.World world, long incarnation, NodeMetrics metrics) {
-    this.world = world;
+  SnapshotSender(Node.Io io, long incarnation, NodeMetrics metrics) {
+    this.io = io;
     this.metrics = metrics;
-    this.lastTransfer = incarnation << COUNTER_BITS;
+    this.lastTransferId = incarnation << COUNTER_BITS;
   }
 
   void send(NodeId to, Supplier<Snapshot> snapshot, long nowNanos) {
     Transfer transfer = transfers.get(to);
     if (transfer == null || transfer.done) {
-      transfer = new Transfer(++lastTransfer, snapshot.get(), nowNanos);
+      transfer = new Transfer(++lastTransferId, snapshot.get(), nowNanos);
       transfers.put(to, transfer);
     } else if (nowNanos - transfer.sentNanos < transfer.retransmitTimeoutNanos()) {
       return;
     }
-    sendWanted(to, transfer, nowNanos);
+    sendRequestedPart(to, transfer, nowNanos);
   }
 
-  private void sendWanted(NodeId to, Transfer transfer, long nowNanos) {
-    if (transfer.turnToWanted()) {
+  private void sendRequestedPart(NodeId to, Transfer transfer, long nowNanos) {
+    if (transfer.seekToRequestedPart()) {
       transfer.sentNanos = nowNanos;
-      world.send(to, transfer.part);
+      io.send(to, transfer.part);
     } else {
       transfer.done = true;
       metrics.snapshotSent(to);
@@ -147,16 +146,16 @@ final class SnapshotSender {
    * is a new one. Otherwise the acknowledgement may be stale or duplicated, and responding to it
    * would duplicate all later parts.
    */
-  void wanted(NodeId from, SnapshotMessage.Wanted wanted, long nowNanos) {
+  void onPartRequested(NodeId from, SnapshotMessage.Wanted wanted, long nowNanos) {
     Transfer transfer = transfers.get(from);
     if (transfer == null || transfer.done || transfer.number != wanted.transfer()) {
       return;
     }
-    transfer.answeredNanos = nowNanos;
-    transfer.wanted = wanted.number();
+    transfer.lastAckNanos = nowNanos;
+    transfer.requestedPart = wanted.number();
     if (wanted.number() > transfer.part.number()) {
       transfer.arrived(nowNanos);
-      sendWanted(from, transfer, nowNanos);
+      sendRequestedPart(from, transfer, nowNanos);
     }
   }
 
@@ -164,12 +163,13 @@ final class SnapshotSender {
    * Returns the highest index that can be compacted without discarding entries that a snapshot
    * receiver needs next.
    */
-  long forgettable(long nowNanos) {
+  long maxCompactableIndex(long nowNanos) {
     transfers
         .values()
-        .removeIf(transfer -> nowNanos - transfer.answeredNanos > TRANSFER_TIMEOUT_NANOS);
+        .removeIf(transfer -> nowNanos - transfer.lastAckNanos > TRANSFER_TIMEOUT_NANOS);
     return transfers.values().stream()
-        .filter(transfer -> !transfer.done || nowNanos - transfer.answeredNanos <= HOLD_NANOS)
+        .filter(
+            transfer -> !transfer.done || nowNanos - transfer.lastAckNanos <= LOG_RETENTION_NANOS)
         .mapToLong(transfer -> transfer.snapshot.index())
         .min()
         .orElse(Long.MAX_VALUE);

@@ -56,12 +56,12 @@ public final class Snapshots {
 
   private final Consensus consensus;
   private final StateMachine<?> stateMachine;
-  private final Node.World world;
+  private final Node.Io io;
   private final SnapshotConfig config;
   private final SnapshotSender sender;
   private final SnapshotReceiver receiver;
   private final NodeMetrics metrics;
-  private final Set<NodeId> wantedBy = new TreeSet<>();
+  private final Set<NodeId> pendingRecipients = new TreeSet<>();
   private long startedNanos;
   private long lastIndex;
   private long lastSizeBytes;
@@ -82,17 +82,17 @@ public final class Snapshots {
   Snapshots(
       Consensus consensus,
       StateMachine<?> stateMachine,
-      Node.World world,
+      Node.Io io,
       long incarnation,
       SnapshotConfig config,
       NodeMetrics metrics) {
     this.consensus = consensus;
     this.stateMachine = stateMachine;
-    this.world = world;
+    this.io = io;
     this.metrics = metrics;
     this.config = config;
-    this.sender = new SnapshotSender(world, incarnation, metrics);
-    this.receiver = new SnapshotReceiver(world);
+    this.sender = new SnapshotSender(io, incarnation, metrics);
+    this.receiver = new SnapshotReceiver(io);
   }
 
   void restore(Snapshot snapshot) {
@@ -107,7 +107,7 @@ public final class Snapshots {
     writing = false;
   }
 
-  void applied(Entry entry) {
+  void onApplied(Entry entry) {
     appliedIndex = entry.index();
     appliedBytes += ENTRY_BYTES;
     if (entry.payload() instanceof Payload.Command(var unused, byte[] command)) {
@@ -120,7 +120,7 @@ public final class Snapshots {
   }
 
   /** Returns the highest index that is too old to be retained for any follower. */
-  private long tooOld() {
+  private long retentionCutoff() {
     long maxBytes =
         Math.max(Math.min(MAX_RETAINED_LOG_BYTES, config.maxHeldBytes()), lastSizeBytes);
     while (appliedBytes - marks.getFirst().appliedBytes() > maxBytes) {
@@ -129,23 +129,23 @@ public final class Snapshots {
     return marks.getFirst().index();
   }
 
-  void wantedBy(NodeId follower) {
-    wantedBy.add(follower);
+  void scheduleSendTo(NodeId follower) {
+    pendingRecipients.add(follower);
   }
 
-  @Nullable Input take(NodeId from, SnapshotMessage message, long nowNanos) {
+  @Nullable Input receive(NodeId from, SnapshotMessage message, long nowNanos) {
     return switch (message) {
       case SnapshotMessage.Wanted wanted -> {
-        sender.wanted(from, wanted, nowNanos);
+        sender.onPartRequested(from, wanted, nowNanos);
         yield null;
       }
       case SnapshotMessage.Part part -> {
-        Snapshot whole = receiver.take(from, part);
-        if (whole == null) {
+        Snapshot snapshot = receiver.receive(from, part);
+        if (snapshot == null) {
           yield null;
         }
         metrics.snapshotReceived(from);
-        yield new Input.SnapshotReceived(whole);
+        yield new Input.SnapshotReceived(snapshot);
       }
     };
   }
@@ -158,9 +158,10 @@ public final class Snapshots {
     }
     // The entries that a snapshot receiver needs next are retained in memory only. After a leader
     // change it has to request a new snapshot anyway.
-    long tooOld = Math.min(tooOld(), done.index());
+    long retentionCutoff = Math.min(retentionCutoff(), done.index());
     return new Input.Compact(
-        Math.clamp(sender.forgettable(nowNanos), tooOld, done.index()), tooOld);
+        Math.clamp(sender.maxCompactableIndex(nowNanos), retentionCutoff, done.index()),
+        retentionCutoff);
   }
 
   void finishStep(long nowNanos) {
@@ -173,17 +174,18 @@ public final class Snapshots {
         startedNanos = nowNanos;
         lastIndex = snapshot.index();
         lastAppliedBytes = appliedBytes;
-        world.compact(
-            new Compaction(snapshot, Math.max(lastIndex - config.catchUpEntries(), tooOld())));
+        io.compact(
+            new Compaction(
+                snapshot, Math.max(lastIndex - config.catchUpEntries(), retentionCutoff())));
       }
     }
-    if (!wantedBy.isEmpty()) {
-      wantedBy.forEach(follower -> sender.send(follower, this::present, nowNanos));
-      wantedBy.clear();
+    if (!pendingRecipients.isEmpty()) {
+      pendingRecipients.forEach(follower -> sender.send(follower, this::currentSnapshot, nowNanos));
+      pendingRecipients.clear();
     }
   }
 
-  private Snapshot present() {
+  private Snapshot currentSnapshot() {
     Snapshot snapshot = consensus.snapshot(stateMachine.contents());
     if (snapshot == null) {
       throw new IllegalStateException("a protocol that makes no snapshots wants one sent");
@@ -191,7 +193,7 @@ public final class Snapshots {
     return snapshot;
   }
 
-  void roleIs(Role role) {
+  void onRoleChanged(Role role) {
     if (role != Role.LEADER) {
       sender.stop();
     }
@@ -204,27 +206,27 @@ public final class Snapshots {
    */
   static final class SnapshotReceiver {
 
-    private final Node.World world;
+    private final Node.Io io;
     private final Map<NodeId, Transfer> transfers = new TreeMap<>();
 
     private static final class Transfer {
 
-      private final long number;
+      private final long id;
       private int arrived;
       private List<byte[]> parts = new ArrayList<>();
 
-      Transfer(long number) {
-        this.number = number;
+      Transfer(long id) {
+        this.id = id;
       }
     }
 
-    SnapshotReceiver(Node.World world) {
-      this.world = world;
+    SnapshotReceiver(Node.Io io) {
+      this.io = io;
     }
 
-    @Nullable Snapshot take(NodeId from, SnapshotMessage.Part part) {
+    @Nullable Snapshot receive(NodeId from, SnapshotMessage.Part part) {
       Transfer transfer = transfers.get(from);
-      if (transfer == null || transfer.number != part.transfer()) {
+      if (transfer == null || transfer.id != part.transfer()) {
         transfer = new Transfer(part.transfer());
         if (part.number() == 0) {
           transfers.put(from, transfer);
@@ -235,7 +237,7 @@ public final class Snapshots {
         transfer.parts.add(part.bytes());
         transfer.arrived++;
       }
-      world.send(from, new SnapshotMessage.Wanted(part.transfer(), transfer.arrived));
+      io.send(from, new SnapshotMessage.Wanted(part.transfer(), transfer.arrived));
       if (!isNext || !part.last()) {
         return null;
       }
@@ -287,12 +289,13 @@ public final class Snapshots {
       }
     }
 
-    static Function<ByteBuffer, Message> or(Function<ByteBuffer, Message> protocol) {
+    static Function<ByteBuffer, Message> decoderWithFallback(
+        Function<ByteBuffer, Message> protocolDecoder) {
       return in ->
           switch (in.get(in.position())) {
             case PART -> readPart(in);
             case WANTED -> new Wanted(in.position(in.position() + 1).getLong(), in.getInt());
-            default -> protocol.apply(in);
+            default -> protocolDecoder.apply(in);
           };
     }
 

@@ -31,7 +31,7 @@ public interface StateMachine<R> {
    * Returns the commands that the node must propose because a deadline has passed. Called once per
    * step, before the protocol runs.
    */
-  default List<byte[]> due(long nowNanos, Supplier<ConsensusStatus> status) {
+  default List<byte[]> dueCommands(long nowNanos, Supplier<ConsensusStatus> status) {
     return List.of();
   }
 

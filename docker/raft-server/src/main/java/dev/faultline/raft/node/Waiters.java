@@ -17,8 +17,8 @@ final class Waiters<T> {
   private long lastNumber;
 
   /** Adds a request and returns its number. Numbers are consecutive and start at 1. */
-  long add(CompletableFuture<T> answer) {
-    waiting.put(++lastNumber, answer);
+  long add(CompletableFuture<T> future) {
+    waiting.put(++lastNumber, future);
     return lastNumber;
   }
 
@@ -26,19 +26,19 @@ final class Waiters<T> {
     return waiting.containsKey(number);
   }
 
-  void complete(long number, T answer) {
-    taken(number).complete(answer);
+  void complete(long number, T result) {
+    remove(number).complete(result);
   }
 
   void fail(long number, Throwable cause) {
-    taken(number).completeExceptionally(cause);
+    remove(number).completeExceptionally(cause);
   }
 
   /**
    * Removes and returns the request's future, or returns a dummy if the request was already
    * completed.
    */
-  private CompletableFuture<T> taken(long number) {
+  private CompletableFuture<T> remove(long number) {
     return Objects.requireNonNullElseGet(waiting.remove(number), CompletableFuture::new);
   }
 

@@ -48,11 +48,11 @@ public interface PaxosRules {
    * Returns the value to propose: that of the highest-numbered proposal reported by a majority of
    * acceptors, or the proposer's own if they reported none (P2c).
    */
-  default <V> V valueToPropose(List<Proposal<V>> accepted, V own) {
+  default <V> V valueToPropose(List<Proposal<V>> accepted, V preferredValue) {
     return accepted.stream()
         .max(Comparator.comparingLong(Proposal::number))
         .map(Proposal::value)
-        .orElse(own);
+        .orElse(preferredValue);
   }
 
   /** A value with its proposal number. Different proposals have different numbers. */

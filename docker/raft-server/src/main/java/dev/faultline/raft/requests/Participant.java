@@ -38,9 +38,9 @@ public abstract class Participant {
   private List<Effect> effects = new ArrayList<>();
   private Role role = Role.FOLLOWER;
   private @Nullable NodeId leader;
-  private Effect.@Nullable RoleChanged announced;
+  private Effect.@Nullable RoleChanged lastAnnouncedRole;
   private long electionDeadlineNanos;
-  private long leaderHeardNanos;
+  private long lastLeaderContactNanos;
 
   @SuppressWarnings("this-escape") // The tables do not call back before the first step.
   protected Participant(
@@ -61,7 +61,7 @@ public abstract class Participant {
     this.appliedIndex = boot.snapshot() == null ? 0 : boot.snapshot().index();
   }
 
-  public final void begin(long stepNowNanos, long stepEntropy) {
+  public final void beginStep(long stepNowNanos, long stepEntropy) {
     nowNanos = stepNowNanos;
     entropy = stepEntropy;
     effects = new ArrayList<>();
@@ -127,12 +127,12 @@ public abstract class Participant {
   public abstract boolean hasEntry(long index, long term);
 
   public final void announceRole() {
-    if (announced == null
-        || announced.role() != role
-        || announced.term() != term()
-        || !Objects.equals(announced.leader(), leader)) {
-      announced = new Effect.RoleChanged(role, term(), leader);
-      emit(announced);
+    if (lastAnnouncedRole == null
+        || lastAnnouncedRole.role() != role
+        || lastAnnouncedRole.term() != term()
+        || !Objects.equals(lastAnnouncedRole.leader(), leader)) {
+      lastAnnouncedRole = new Effect.RoleChanged(role, term(), leader);
+      emit(lastAnnouncedRole);
     }
   }
 
@@ -152,21 +152,22 @@ public abstract class Participant {
       Entry entry = log.entryAt(++appliedIndex);
       boolean duplicate = false;
       if (entry.payload() instanceof Payload.Command(ProposalId id, var unused)) {
-        duplicate = sessions.isDuplicate(id) && isLeftOut(id);
-        proposals.applied(id);
+        duplicate = sessions.recordAndCheckDuplicate(id) && skipsDuplicate(id);
+        proposals.onApplied(id);
       }
       emit(new Effect.Apply(entry, duplicate));
     }
-    reads.applied(appliedIndex);
+    reads.onApplied(appliedIndex);
   }
 
   /** Returns whether the proposal {@code id} has been applied or never will be. */
-  public final boolean isOver(ProposalId id) {
-    return sessions.isOver(id);
+  public final boolean isFinished(ProposalId id) {
+    return sessions.isFinished(id);
   }
 
-  private boolean isLeftOut(ProposalId duplicate) {
-    return keeps(Rule.APPLY_ONCE) && (keeps(Rule.APPLY_ALIKE) || duplicate.origin().equals(self));
+  private boolean skipsDuplicate(ProposalId duplicate) {
+    return keeps(Rule.APPLY_ONCE)
+        && (keeps(Rule.DEDUPLICATE_ON_ALL_NODES) || duplicate.origin().equals(self));
   }
 
   public final Snapshot snapshot(EntryLog log, Iterable<byte[]> contents) {
@@ -177,10 +178,10 @@ public abstract class Participant {
   }
 
   /** Resumes from {@code snapshot}, which has replaced the log. */
-  public final void applied(Snapshot snapshot) {
+  public final void onSnapshotInstalled(Snapshot snapshot) {
     appliedIndex = snapshot.index();
     sessions = Remembered.of(snapshot, snapshotsHaveTerm).sessions();
-    proposals.overtakenBy(sessions);
+    proposals.abandonFinished(sessions);
   }
 
   public final ConsensusStatus status(long lastIndex, long commitIndex) {
@@ -199,7 +200,7 @@ public abstract class Participant {
   // ---- election timeouts (Raft paper, section 5.2; thesis, section 4.2.3)
 
   /** Resets the election timer to a random duration between one and two election timeouts. */
-  public final void waitForLeader() {
+  public final void resetElectionTimer() {
     long timeoutNanos = config.electionTimeout().toNanos();
     electionDeadlineNanos = nowNanos + timeoutNanos + Long.remainderUnsigned(entropy, timeoutNanos);
   }
@@ -208,16 +209,16 @@ public abstract class Participant {
     return electionDeadlineNanos;
   }
 
-  public final void leaderHeard() {
-    leaderHeardNanos = nowNanos;
+  public final void recordLeaderContact() {
+    lastLeaderContactNanos = nowNanos;
   }
 
   /**
    * Returns whether the leader was heard from within the minimum election timeout. A node that
    * requests votes during that time is partitioned from a working leader, and must not depose it.
    */
-  public final boolean leaderIsFresh() {
-    return nowNanos - leaderHeardNanos < config.electionTimeout().toNanos();
+  public final boolean hasRecentLeaderContact() {
+    return nowNanos - lastLeaderContactNanos < config.electionTimeout().toNanos();
   }
 
   public interface LeaderRoute {
@@ -228,7 +229,7 @@ public abstract class Participant {
      */
     long propose(NodeId leader, Payload.Command command);
 
-    /** Requests a read index. The result is delivered to {@link ReadTable#indexKnown}. */
+    /** Requests a read index. The result is delivered to {@link ReadTable#onReadIndex}. */
     void requestReadIndex(NodeId leader, long token);
   }
 }

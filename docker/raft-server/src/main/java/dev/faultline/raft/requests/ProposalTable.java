@@ -20,7 +20,7 @@ public final class ProposalTable extends RequestTable<ProposalTable.Proposal> {
     private final byte[] command;
 
     /** Whether the proposal has ever been appended to the log or sent to another node. */
-    private boolean released;
+    private boolean sentOrAppended;
 
     /** The index at which this node appended the proposal as leader, or 0. */
     private long loggedIndex;
@@ -50,7 +50,7 @@ public final class ProposalTable extends RequestTable<ProposalTable.Proposal> {
     add(sequence, new Proposal(sequence, command));
   }
 
-  public void applied(ProposalId id) {
+  public void onApplied(ProposalId id) {
     if (id.origin().equals(node.self()) && id.incarnation() == incarnation) {
       remove(id.sequence());
     }
@@ -60,13 +60,13 @@ public final class ProposalTable extends RequestTable<ProposalTable.Proposal> {
    * Abandons the proposals that {@code sessions}, taken from an installed snapshot, marks as
    * finished. Their results are unknown to this node.
    */
-  public void overtakenBy(SessionTable sessions) {
+  public void abandonFinished(SessionTable sessions) {
     removeIf(proposal -> {
-      boolean over = sessions.isOver(id(proposal, proposal.sequence));
-      if (over) {
+      boolean finished = sessions.isFinished(id(proposal, proposal.sequence));
+      if (finished) {
         node.emit(new Effect.ProposalDropped(proposal.sequence, false));
       }
-      return over;
+      return finished;
     });
   }
 
@@ -79,7 +79,7 @@ public final class ProposalTable extends RequestTable<ProposalTable.Proposal> {
     if (leader.equals(node.self()) && isInLog(proposal)) {
       return;
     }
-    proposal.released = true;
+    proposal.sentOrAppended = true;
     ProposalId id = id(proposal, oldestNumber());
     long index = route.propose(leader, new Payload.Command(id, proposal.command));
     if (index != 0) {
@@ -107,7 +107,7 @@ public final class ProposalTable extends RequestTable<ProposalTable.Proposal> {
   }
 
   @Override
-  void giveUp(Proposal proposal) {
-    node.emit(new Effect.ProposalDropped(proposal.sequence, !proposal.released));
+  void abandon(Proposal proposal) {
+    node.emit(new Effect.ProposalDropped(proposal.sequence, !proposal.sentOrAppended));
   }
 }

@@ -12,7 +12,8 @@ import java.time.Duration;
  * @param maxInflight the maximum number of in-flight requests with entries per follower; in Paxos,
  *     the maximum number of open slots (Lamport's alpha)
  * @param heartbeatsHaveEntries whether heartbeats retransmit unacknowledged entries; Raft only
- * @param addsOnlyToAll whether adding a member requires all voters to be responsive; Raft only
+ * @param strictReconfigCheck whether adding a member requires all voters to be responsive; Raft
+ *     only
  * @param maxStepEntries the maximum number of entries applied in one step, so that replaying a long
  *     log does not block heartbeats
  * @param maxHeldBytes the maximum size of buffered out-of-order requests; Raft only
@@ -24,7 +25,7 @@ public record ProtocolConfig(
     int maxInflight,
     Duration requestTimeout,
     boolean heartbeatsHaveEntries,
-    boolean addsOnlyToAll,
+    boolean strictReconfigCheck,
     int maxStepEntries,
     int maxHeldBytes) {
 
@@ -36,12 +37,12 @@ public record ProtocolConfig(
   /** As in etcd, the request timeout is these five seconds plus two election timeouts. */
   private static final Duration REQUEST_TIMEOUT_WITHOUT_ELECTIONS = Duration.ofSeconds(5);
 
-  public static ProtocolConfig standard() {
-    return every(Duration.ofMillis(100), Duration.ofSeconds(1));
+  public static ProtocolConfig defaults() {
+    return of(Duration.ofMillis(100), Duration.ofSeconds(1));
   }
 
   /** Returns the default configuration with the given heartbeat interval and election timeout. */
-  public static ProtocolConfig every(Duration heartbeat, Duration electionTimeout) {
+  public static ProtocolConfig of(Duration heartbeat, Duration electionTimeout) {
     return new ProtocolConfig(
         heartbeat,
         electionTimeout,
@@ -54,7 +55,7 @@ public record ProtocolConfig(
         MAX_HELD_BYTES);
   }
 
-  public ProtocolConfig withRequests(int batchBytes, int inflight) {
+  public ProtocolConfig withReplicationLimits(int batchBytes, int inflight) {
     return new ProtocolConfig(
         heartbeat,
         electionTimeout,
@@ -62,7 +63,7 @@ public record ProtocolConfig(
         inflight,
         requestTimeout,
         heartbeatsHaveEntries,
-        addsOnlyToAll,
+        strictReconfigCheck,
         maxStepEntries,
         maxHeldBytes);
   }
@@ -75,12 +76,12 @@ public record ProtocolConfig(
         maxInflight,
         timeout,
         heartbeatsHaveEntries,
-        addsOnlyToAll,
+        strictReconfigCheck,
         maxStepEntries,
         maxHeldBytes);
   }
 
-  public ProtocolConfig withRules(boolean entriesInHeartbeats, boolean addOnlyToAll) {
+  public ProtocolConfig withRaftOptions(boolean entriesInHeartbeats, boolean strictReconfig) {
     return new ProtocolConfig(
         heartbeat,
         electionTimeout,
@@ -88,7 +89,7 @@ public record ProtocolConfig(
         maxInflight,
         requestTimeout,
         entriesInHeartbeats,
-        addOnlyToAll,
+        strictReconfig,
         maxStepEntries,
         maxHeldBytes);
   }
@@ -101,7 +102,7 @@ public record ProtocolConfig(
         maxInflight,
         requestTimeout,
         heartbeatsHaveEntries,
-        addsOnlyToAll,
+        strictReconfigCheck,
         stepEntries,
         heldBytes);
   }

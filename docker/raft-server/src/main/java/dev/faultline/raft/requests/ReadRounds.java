@@ -22,8 +22,8 @@ import java.util.List;
  */
 public final class ReadRounds {
 
-  public interface Answer {
-    void give(NodeId origin, long token, long index);
+  public interface Responder {
+    void respond(NodeId origin, long token, long index);
   }
 
   private record Waiter(NodeId origin, long token) {}
@@ -46,22 +46,24 @@ public final class ReadRounds {
     return !inFlight.isEmpty();
   }
 
-  public boolean wantsRound() {
+  public boolean needsRound() {
     return !arrived.isEmpty() && inFlight.isEmpty();
   }
 
-  public void begin(long commitIndex, boolean takesReads) {
+  public void beginRound(long commitIndex, boolean acceptsReads) {
     round++;
-    if (takesReads && !arrived.isEmpty()) {
+    if (acceptsReads && !arrived.isEmpty()) {
       inFlight.addLast(new Batch(round, commitIndex, arrived));
       arrived = new ArrayList<>();
     }
   }
 
-  public void confirmUpTo(long confirmedRound, Answer answer) {
+  public void confirmUpTo(long confirmedRound, Responder responder) {
     while (!inFlight.isEmpty() && inFlight.getFirst().round() <= confirmedRound) {
       Batch batch = inFlight.removeFirst();
-      batch.waiters().forEach(read -> answer.give(read.origin(), read.token(), batch.index()));
+      batch
+          .waiters()
+          .forEach(read -> responder.respond(read.origin(), read.token(), batch.index()));
     }
   }
 }

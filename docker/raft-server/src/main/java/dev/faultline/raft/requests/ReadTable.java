@@ -19,11 +19,11 @@ public final class ReadTable extends RequestTable<Long> {
 
   private static final int COUNTER_BITS = 40;
 
-  private record AwaitsApply(long index, long wireToken) {}
+  private record IndexedRead(long index, long wireToken) {}
 
-  private final PriorityQueue<AwaitsApply> awaitingApply =
+  private final PriorityQueue<IndexedRead> awaitingApply =
       new PriorityQueue<>(
-          Comparator.comparingLong(AwaitsApply::index).thenComparingLong(AwaitsApply::wireToken));
+          Comparator.comparingLong(IndexedRead::index).thenComparingLong(IndexedRead::wireToken));
 
   private long lastWireToken;
 
@@ -41,13 +41,13 @@ public final class ReadTable extends RequestTable<Long> {
     route.requestReadIndex(leader, wireToken);
   }
 
-  public void indexKnown(long wireToken, long index) {
-    if (settle(wireToken)) {
-      awaitingApply.add(new AwaitsApply(index, wireToken));
+  public void onReadIndex(long wireToken, long index) {
+    if (acknowledge(wireToken)) {
+      awaitingApply.add(new IndexedRead(index, wireToken));
     }
   }
 
-  public void applied(long appliedIndex) {
+  public void onApplied(long appliedIndex) {
     while (!awaitingApply.isEmpty() && awaitingApply.peek().index() <= appliedIndex) {
       Long token = remove(awaitingApply.remove().wireToken());
       if (token != null) {
@@ -57,7 +57,7 @@ public final class ReadTable extends RequestTable<Long> {
   }
 
   @Override
-  void giveUp(Long token) {
+  void abandon(Long token) {
     node.emit(new Effect.ReadDropped(token));
   }
 }

@@ -19,7 +19,7 @@ public record Remembered(long term, SessionTable sessions, Configuration configu
   private static final byte FORMAT_VERSION = 1;
 
   /** The format version that ends with the configuration: its log index and its members. */
-  private static final byte WITH_MEMBERS = 2;
+  private static final byte FORMAT_VERSION_WITH_MEMBERS = 2;
 
   public byte[] toBytes(boolean hasTerm) {
     boolean hasMembers = configuration.index() > 0;
@@ -28,7 +28,7 @@ public record Remembered(long term, SessionTable sessions, Configuration configu
     ByteBuffer out =
         ByteBuffer.allocate(
             Byte.BYTES + (hasTerm ? Long.BYTES : 0) + sessions.sizeBytes() + membersBytes);
-    out.put(hasMembers ? WITH_MEMBERS : FORMAT_VERSION);
+    out.put(hasMembers ? FORMAT_VERSION_WITH_MEMBERS : FORMAT_VERSION);
     if (hasTerm) {
       out.putLong(term);
     }
@@ -45,15 +45,15 @@ public record Remembered(long term, SessionTable sessions, Configuration configu
     }
     ByteBuffer in = ByteBuffer.wrap(snapshot.protocolState());
     byte version = in.get();
-    if (version != FORMAT_VERSION && version != WITH_MEMBERS) {
+    if (version != FORMAT_VERSION && version != FORMAT_VERSION_WITH_MEMBERS) {
       throw new IllegalArgumentException(
           "a snapshot has format %d, but this server reads up to %d"
-              .formatted(version, WITH_MEMBERS));
+              .formatted(version, FORMAT_VERSION_WITH_MEMBERS));
     }
     return new Remembered(
         hasTerm ? in.getLong() : 0,
         SessionTable.read(in),
-        version == WITH_MEMBERS
+        version == FORMAT_VERSION_WITH_MEMBERS
             ? new Configuration(in.getLong(), Configuration.read(in))
             : Configuration.UNKNOWN);
   }

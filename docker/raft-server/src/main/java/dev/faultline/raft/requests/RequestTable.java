@@ -25,7 +25,7 @@ abstract class RequestTable<T> {
     final long deadlineNanos;
     long sentNanos;
 
-    boolean settled;
+    boolean acknowledged;
 
     Pending(long number, T request, long nowNanos, long deadlineNanos) {
       this.number = number;
@@ -52,7 +52,7 @@ abstract class RequestTable<T> {
 
   abstract void send(LeaderRoute route, NodeId leader, long number, T request);
 
-  abstract void giveUp(T request);
+  abstract void abandon(T request);
 
   final void add(long number, T request) {
     long nowNanos = node.nowNanos();
@@ -82,12 +82,12 @@ abstract class RequestTable<T> {
    * Stops retransmitting a request to the current leader, but keeps it pending. Returns false if
    * the request is unknown or already settled.
    */
-  final boolean settle(long number) {
+  final boolean acknowledge(long number) {
     Pending<T> found = pending.get(number);
-    if (found == null || found.settled) {
+    if (found == null || found.acknowledged) {
       return false;
     }
-    found.settled = true;
+    found.acknowledged = true;
     return true;
   }
 
@@ -96,18 +96,18 @@ abstract class RequestTable<T> {
     if (removed == null) {
       return null;
     }
-    removed.settled = true;
+    removed.acknowledged = true;
     oldest = removed == oldest ? null : oldest;
     return removed.request;
   }
 
-  final void removeIf(Predicate<T> given) {
+  final void removeIf(Predicate<T> filter) {
     oldest = null;
     pending
         .values()
         .removeIf(each -> {
-          boolean removed = given.test(each.request);
-          each.settled |= removed;
+          boolean removed = filter.test(each.request);
+          each.acknowledged |= removed;
           return removed;
         });
   }
@@ -116,7 +116,7 @@ abstract class RequestTable<T> {
    * Sends new and overdue requests to the leader, if one is known. After a leader change, sends all
    * pending requests.
    */
-  public final void route(LeaderRoute route) {
+  public final void sendPending(LeaderRoute route) {
     NodeId leader = node.leader();
     if (leader == null) {
       unsent.clear(); // The next leader is sent all pending requests.
@@ -129,7 +129,7 @@ abstract class RequestTable<T> {
       unsent.addAll(pending.values());
       // The index that the previous leader told a request to wait for may have been lost with that
       // leader.
-      unsent.forEach(each -> each.settled = false);
+      unsent.forEach(each -> each.acknowledged = false);
       knownLeader = leader;
       knownTerm = node.term();
     }
@@ -138,18 +138,18 @@ abstract class RequestTable<T> {
     }
     long nowNanos = node.nowNanos();
     for (Pending<T> each : unsent) {
-      if (!each.settled) {
+      if (!each.acknowledged) {
         each.sentNanos = nowNanos;
         send(route, leader, each.number, each.request);
       }
     }
     unsent.clear();
     boolean local = leader.equals(node.self());
-    nextResendNanos = local ? NEVER : Math.min(nextResendNanos, nowNanos + resendNanos());
+    nextResendNanos = local ? NEVER : Math.min(nextResendNanos, nowNanos + resendTimeoutNanos());
   }
 
   /** Returns the retransmission timeout, within which a leader normally responds. */
-  private long resendNanos() {
+  private long resendTimeoutNanos() {
     return node.config().electionTimeout().toNanos();
   }
 
@@ -160,7 +160,7 @@ abstract class RequestTable<T> {
         first != null && first.deadlineNanos <= nowNanos;
         first = oldest()) {
       remove(first.number);
-      giveUp(first.request);
+      abandon(first.request);
     }
     if (nextResendNanos <= nowNanos) {
       nextResendNanos = NEVER;
@@ -169,10 +169,10 @@ abstract class RequestTable<T> {
   }
 
   private void resendIfDue(Pending<T> each, long nowNanos) {
-    long dueNanos = each.sentNanos + resendNanos();
-    if (!each.settled && dueNanos <= nowNanos) {
+    long dueNanos = each.sentNanos + resendTimeoutNanos();
+    if (!each.acknowledged && dueNanos <= nowNanos) {
       unsent.add(each);
-    } else if (!each.settled) {
+    } else if (!each.acknowledged) {
       nextResendNanos = Math.min(nextResendNanos, dueNanos);
     }
   }

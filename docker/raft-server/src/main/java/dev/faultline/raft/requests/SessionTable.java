@@ -50,7 +50,7 @@ public final class SessionTable {
           EntryCodec.sizeBytes(entry.getKey())
               + 2 * Long.BYTES
               + Integer.BYTES
-              + Long.BYTES * entry.getValue().awaited().length;
+              + Long.BYTES * entry.getValue().bitsFromFirstPending().length;
     }
     return sizeBytes;
   }
@@ -62,7 +62,7 @@ public final class SessionTable {
         .forEach((origin, session) -> {
           EntryCodec.writeNode(out, origin);
           out.putLong(session.incarnation).putLong(session.firstPending);
-          long[] applied = session.awaited();
+          long[] applied = session.bitsFromFirstPending();
           out.putInt(applied.length);
           for (long word : applied) {
             out.putLong(word);
@@ -70,18 +70,18 @@ public final class SessionTable {
         });
   }
 
-  public boolean isOver(ProposalId id) {
+  public boolean isFinished(ProposalId id) {
     Session session = sessions.get(id.origin());
     return session != null
         && (id.incarnation() < session.incarnation
-            || (id.incarnation() == session.incarnation && session.isOver(id.sequence())));
+            || (id.incarnation() == session.incarnation && session.isFinished(id.sequence())));
   }
 
   /**
    * Records {@code id} as applied, and returns whether it must be skipped as a duplicate or
    * obsolete.
    */
-  public boolean isDuplicate(ProposalId id) {
+  public boolean recordAndCheckDuplicate(ProposalId id) {
     Session session = sessions.get(id.origin());
     if (session == null || session.incarnation < id.incarnation()) {
       session = new Session(id.incarnation(), id.firstPending());
@@ -95,7 +95,7 @@ public final class SessionTable {
     /**
      * The number of obsolete bits tolerated before the bit set is shifted, to amortize the cost.
      */
-    private static final int SLACK = 1024;
+    private static final int MAX_OBSOLETE_BITS = 1024;
 
     final long incarnation;
     private long firstPending;
@@ -111,20 +111,20 @@ public final class SessionTable {
       base = firstPending;
     }
 
-    long[] awaited() {
+    long[] bitsFromFirstPending() {
       int from = Math.toIntExact(firstPending - base);
       return applied.get(from, Math.max(from, applied.length())).toLongArray();
     }
 
-    boolean isOver(long sequence) {
+    boolean isFinished(long sequence) {
       return sequence < firstPending || applied.get(Math.toIntExact(sequence - base));
     }
 
     boolean add(ProposalId id) {
       firstPending = Math.max(firstPending, id.firstPending());
-      if (firstPending - base > SLACK) {
-        int moved = Math.toIntExact(firstPending - base);
-        applied = applied.get(moved, Math.max(moved, applied.length()));
+      if (firstPending - base > MAX_OBSOLETE_BITS) {
+        int shift = Math.toIntExact(firstPending - base);
+        applied = applied.get(shift, Math.max(shift, applied.length()));
         base = firstPending;
       }
       if (id.sequence() < firstPending) {

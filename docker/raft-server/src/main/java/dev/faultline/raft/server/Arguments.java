@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 
 final class Arguments {
 
-  private static final String ABOUT =
+  private static final String USAGE =
       """
       Usage: raft-server --data-dir DIR [OPTION]...
       One node of a Raft or Paxos cluster that speaks the etcd v3 API.
@@ -50,7 +50,7 @@ final class Arguments {
       int equals = argument.indexOf('=');
       ServerOption option = named(equals < 0 ? argument : argument.substring(0, equals), argument);
       String value = equals < 0 ? valueOf(option, remaining) : argument.substring(equals + 1);
-      if (!options.takeIfAbsent(option, value)) {
+      if (!options.putIfAbsent(option, value)) {
         throw new ConfigException(option.flag() + " is given twice");
       }
       configFile = option == ServerOption.CONFIG_FILE ? value : configFile;
@@ -67,7 +67,7 @@ final class Arguments {
 
   private static ServerOption named(String flag, String argument) throws ConfigException {
     List<String> flags = Arrays.stream(ServerOption.values()).map(ServerOption::flag).toList();
-    return ServerOption.named(flag)
+    return ServerOption.fromFlag(flag)
         .orElseThrow(() ->
             new ConfigException(
                 "unknown option '" + argument + "'" + new NearestName(flags).hint(flag)));
@@ -79,7 +79,7 @@ final class Arguments {
       return "true";
     }
     String value = remaining.hasNext() ? remaining.next() : "";
-    if (value.isEmpty() || ServerOption.named(value).isPresent()) {
+    if (value.isEmpty() || ServerOption.fromFlag(value).isPresent()) {
       throw new ConfigException(option.flag() + " needs a value: " + option.argument);
     }
     return value;
@@ -88,17 +88,17 @@ final class Arguments {
   private void readFile(Path path) throws ConfigException {
     List<String> keys =
         Arrays.stream(ServerOption.values())
-            .filter(ServerOption::isForFile)
+            .filter(ServerOption::isAllowedInConfigFile)
             .map(ServerOption::key)
             .toList();
     new ConfigFile(path, keys)
         .read()
         .forEach((key, value) ->
-            options.takeIfAbsent(ServerOption.named("--" + key).orElseThrow(), value));
+            options.putIfAbsent(ServerOption.fromFlag("--" + key).orElseThrow(), value));
   }
 
   private static void printHelp(PrintStream out) {
-    out.print(ABOUT);
+    out.print(USAGE);
     for (ServerOption option : ServerOption.values()) {
       out.println(option.help());
     }
@@ -153,8 +153,8 @@ final class Arguments {
       }
     }
 
-    private ConfigException error(int line, String what) {
-      return new ConfigException(path + ":" + line + ": " + what);
+    private ConfigException error(int line, String message) {
+      return new ConfigException(path + ":" + line + ": " + message);
     }
   }
 }

@@ -22,14 +22,14 @@ public record ConsensusArguments(
       ServerProtocol protocol,
       Duration heartbeat,
       Duration electionTimeout,
-      List<String> more,
+      List<String> extraArguments,
       @Nullable String deviation) {
     List<String> flags = new ArrayList<>();
     flags.add("--data-dir=none");
     flags.add("--protocol=" + protocol);
     flags.add("--heartbeat-interval=" + heartbeat.toMillis());
     flags.add("--election-timeout=" + electionTimeout.toMillis());
-    flags.addAll(more);
+    flags.addAll(extraArguments);
     if (deviation != null) {
       flags.add("--deviation=" + deviation);
     }
@@ -37,7 +37,8 @@ public record ConsensusArguments(
       ServerConfig config =
           new Arguments()
               .parse(flags, new PrintStream(OutputStream.nullOutputStream()))
-              .orElseThrow(() -> new IllegalArgumentException("these ask for help: " + more));
+              .orElseThrow(
+                  () -> new IllegalArgumentException("these ask for help: " + extraArguments));
       return new ConsensusArguments(
           protocol.create(config), config.snapshots(), config.compaction());
     } catch (ConfigException e) {

@@ -35,7 +35,7 @@ record HealthServer(HttpServer server, ExecutorService executor) implements Auto
   private static final String TEXT = "text/plain; charset=utf-8";
 
   /** Matches a query that sets a positive clock rate. */
-  private static final String RATE = "rate=(?=.*[1-9])\\d{1,3}(\\.\\d{1,9})?";
+  private static final String RATE_QUERY = "rate=(?=.*[1-9])\\d{1,3}(\\.\\d{1,9})?";
 
   private static final String JSON = "application/json";
 
@@ -48,41 +48,42 @@ record HealthServer(HttpServer server, ExecutorService executor) implements Auto
       String deviation,
       @Nullable NodeClock clock)
       throws IOException {
-    HttpServer http = tls == null ? HttpServer.create(listen, 0) : secured(listen, tls);
+    HttpServer http = tls == null ? HttpServer.create(listen, 0) : createHttpsServer(listen, tls);
     ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
     http.setExecutor(executor);
     http.createContext(
         "/health",
         exchange -> {
           boolean healthy = status.get().leader() != null;
-          respond(exchange, healthy ? OK : UNAVAILABLE, JSON, health(healthy, deviation));
+          respond(exchange, healthy ? OK : UNAVAILABLE, JSON, healthJson(healthy, deviation));
         });
     http.createContext("/metrics", exchange -> respond(exchange, OK, PROMETHEUS, metrics.get()));
     if (clock != null) {
-      http.createContext("/clock", exchange -> clock(exchange, clock));
+      http.createContext("/clock", exchange -> handleClock(exchange, clock));
     }
     http.start();
     return new HealthServer(http, executor);
   }
 
-  private static HttpServer secured(InetSocketAddress listen, Tls tls) throws IOException {
+  private static HttpServer createHttpsServer(InetSocketAddress listen, Tls tls)
+      throws IOException {
     HttpsServer https = HttpsServer.create(listen, 0);
     https.setHttpsConfigurator(
         new HttpsConfigurator(tls.context()) {
           @Override
           public void configure(HttpsParameters parameters) {
             SSLParameters defaults = getSSLContext().getDefaultSSLParameters();
-            defaults.setNeedClientAuth(tls.demandsCertificates());
+            defaults.setNeedClientAuth(tls.requiresClientAuth());
             parameters.setSSLParameters(defaults);
           }
         });
     return https;
   }
 
-  private static void clock(HttpExchange exchange, NodeClock clock) throws IOException {
+  private static void handleClock(HttpExchange exchange, NodeClock clock) throws IOException {
     String query = exchange.getRequestURI().getQuery();
     if (query != null) {
-      if (!exchange.getRequestMethod().equals("POST") || !query.matches(RATE)) {
+      if (!exchange.getRequestMethod().equals("POST") || !query.matches(RATE_QUERY)) {
         respond(
             exchange,
             BAD_REQUEST,
@@ -90,15 +91,15 @@ record HealthServer(HttpServer server, ExecutorService executor) implements Auto
             "usage: POST /clock?rate=1.5; the rate must be positive, and 1 is normal speed\n");
         return;
       }
-      clock.go(Double.parseDouble(query.substring(query.indexOf('=') + 1)));
+      clock.setRate(Double.parseDouble(query.substring(query.indexOf('=') + 1)));
     }
     respond(exchange, OK, TEXT, Long.toString(clock.nanoTime()));
   }
 
-  private static String health(boolean healthy, String deviation) {
+  private static String healthJson(boolean healthy, String deviation) {
     String reason = healthy ? "" : "RAFT NO LEADER";
-    String named = deviation.isEmpty() ? "" : ",\"deviation\":\"" + deviation + "\"";
-    return "{\"health\":\"" + healthy + "\",\"reason\":\"" + reason + "\"" + named + "}";
+    String deviationField = deviation.isEmpty() ? "" : ",\"deviation\":\"" + deviation + "\"";
+    return "{\"health\":\"" + healthy + "\",\"reason\":\"" + reason + "\"" + deviationField + "}";
   }
 
   private static void respond(HttpExchange exchange, int code, String type, String text)

@@ -100,7 +100,7 @@ public final class Main {
   private void serve(ServerConfig config) throws StartException, InterruptedException {
     configureLog(config.logLevel());
     if (config.exitWithStdin()) {
-      Owner.ignoreInterrupts();
+      ParentWatcher.ignoreInterrupts();
     }
     if (config.deviation() != null) {
       warn(config.deviation());
@@ -118,7 +118,7 @@ public final class Main {
     NodeServer started = new NodeServer(config, this::fail);
     server = started;
     if (config.exitWithStdin()) {
-      Owner.watch(in, () -> System.exit(ServerExitCode.OK));
+      ParentWatcher.watch(in, () -> System.exit(ServerExitCode.OK));
     }
     out.println(
         "ready to serve client requests on "
@@ -133,7 +133,7 @@ public final class Main {
     out.println(line);
     out.println("*  THIS SERVER HAS AN INJECTED BUG: deviation " + deviation.flag());
     out.println("*  " + deviation.summary());
-    out.println("*  Based on: " + deviation.evidence());
+    out.println("*  Based on: " + deviation.reference());
     out.println("*  It exists to test a testing tool. Do not store real data in it.");
     out.println(line);
     Logger log = LoggerFactory.getLogger(Main.class);

@@ -10,10 +10,10 @@ record NearestName(Collection<String> names) {
    * Returns {@code "; did you mean X?"} for the closest name by edit distance, or an empty string
    * if none is close.
    */
-  String hint(String wrong) {
+  String hint(String input) {
     return names.stream()
-        .min(comparingInt(name -> distance(wrong, name)))
-        .filter(name -> 3 * distance(wrong, name) <= Math.max(wrong.length(), name.length()))
+        .min(comparingInt(name -> distance(input, name)))
+        .filter(name -> 3 * distance(input, name) <= Math.max(input.length(), name.length()))
         .map(name -> "; did you mean " + name + "?")
         .orElse("");
   }
@@ -27,9 +27,9 @@ record NearestName(Collection<String> names) {
       int diagonal = row[0];
       row[0] = i;
       for (int j = 1; j <= to.length(); j++) {
-        int exchanged = diagonal + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
+        int substitutionCost = diagonal + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
         diagonal = row[j];
-        row[j] = Math.min(exchanged, 1 + Math.min(row[j], row[j - 1]));
+        row[j] = Math.min(substitutionCost, 1 + Math.min(row[j], row[j - 1]));
       }
     }
     return row[to.length()];

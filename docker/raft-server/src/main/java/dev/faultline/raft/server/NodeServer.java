@@ -26,7 +26,7 @@ import dev.faultline.raft.tls.Tls;
 import dev.faultline.raft.tls.Tls.TlsSettings;
 import dev.faultline.raft.tls.TlsFile.TlsFileException;
 import dev.faultline.raft.transport.TransportConfig;
-import dev.faultline.raft.transport.TransportConfig.ClusterNumbers;
+import dev.faultline.raft.transport.TransportConfig.ClusterIds;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -49,12 +49,12 @@ final class NodeServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
 
   /** How long a leader that is shutting down waits for another node to take over. */
-  private static final long HAND_OVER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long LEADER_TRANSFER_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final long POLL_INTERVAL_MILLIS = 5;
 
-  private final Deque<AutoCloseable> parts = new ArrayDeque<>();
-  private final EtcdGrpcServer clients;
+  private final Deque<AutoCloseable> components = new ArrayDeque<>();
+  private final EtcdGrpcServer grpcServer;
 
   /** The node that transfers leadership on shutdown; null if the protocol does not support that. */
   private @Nullable NodeRuntime<?> node;
@@ -80,11 +80,11 @@ final class NodeServer implements AutoCloseable {
     NodeClock clock = new NodeClock();
     ClusterMembers cluster = clusterMembers(config);
     try {
-      Tls peerTls = opened(config.tls().peers());
-      Tls clientTls = opened(config.tls().clients());
-      prepare(peerTls, clientTls);
+      Tls peerTls = openTls(config.tls().peers());
+      Tls clientTls = openTls(config.tls().clients());
+      warmUpTlsAndStartRenewal(peerTls, clientTls);
       NodeRuntime<CommandResult> runtime =
-          started(
+          startComponent(
               config.listenPeer(),
               () ->
                   NodeRuntime.start(
@@ -96,20 +96,20 @@ final class NodeServer implements AutoCloseable {
                       onFatal));
       node = config.protocol() == ServerProtocol.RAFT ? runtime : null;
       EtcdService etcd = new EtcdService(runtime, machine, cluster, policy);
-      clients =
-          started(
+      grpcServer =
+          startComponent(
               config.listenClient(),
               () ->
                   EtcdGrpcServer.start(
-                      resolved(config.listenClient()), runtime.thread(), etcd, clientTls));
+                      resolve(config.listenClient()), runtime.eventLoop(), etcd, clientTls));
       HostAndPort listenMetrics = config.listenMetrics();
       if (listenMetrics != null) {
-        started(
+        startComponent(
             listenMetrics,
             () ->
                 HealthServer.start(
-                    resolved(listenMetrics),
-                    config.tls().securesMetrics() ? clientTls : null,
+                    resolve(listenMetrics),
+                    config.tls().metricsUseTls() ? clientTls : null,
                     runtime::status,
                     metrics::render,
                     deviation,
@@ -121,7 +121,7 @@ final class NodeServer implements AutoCloseable {
     }
   }
 
-  private static @Nullable Tls opened(@Nullable TlsSettings settings) throws StartException {
+  private static @Nullable Tls openTls(@Nullable TlsSettings settings) throws StartException {
     try {
       return settings == null ? null : Tls.open(settings, Instant.now());
     } catch (TlsFileException e) {
@@ -129,16 +129,16 @@ final class NodeServer implements AutoCloseable {
     }
   }
 
-  private void prepare(@Nullable Tls... ends) {
-    List<Tls> secured = Arrays.stream(ends).filter(Objects::nonNull).toList();
+  private void warmUpTlsAndStartRenewal(@Nullable Tls... endpoints) {
+    List<Tls> secured = Arrays.stream(endpoints).filter(Objects::nonNull).toList();
     if (!secured.isEmpty()) {
-      secured.getFirst().rehearse(); // One warm-up suffices: the cost is class loading.
-      parts.push(new CertificateRenewal(secured, InstantSource.system()));
+      secured.getFirst().warmUp(); // One warm-up suffices: the cost is class loading.
+      components.push(new CertificateRenewal(secured, InstantSource.system()));
     }
   }
 
   InetSocketAddress clientAddress() {
-    return clients.address();
+    return grpcServer.address();
   }
 
   /**
@@ -147,28 +147,28 @@ final class NodeServer implements AutoCloseable {
    */
   @Override
   public synchronized void close() {
-    if (!parts.isEmpty()) {
-      handOver();
+    if (!components.isEmpty()) {
+      transferLeadership();
     }
-    while (!parts.isEmpty()) {
+    while (!components.isEmpty()) {
       try {
-        parts.pop().close();
+        components.pop().close();
       } catch (Exception e) {
         LOG.warn("a component of the server failed to close", e);
       }
     }
   }
 
-  private void handOver() {
-    NodeRuntime<?> ending = node;
-    if (ending == null || !leadsOthers(ending.status())) {
+  private void transferLeadership() {
+    NodeRuntime<?> runtime = node;
+    if (runtime == null || !leadsOthers(runtime.status())) {
       return;
     }
-    ending.transferLeadership();
-    long endNanos = System.nanoTime() + HAND_OVER_NANOS;
+    runtime.transferLeadership();
+    long deadlineNanos = System.nanoTime() + LEADER_TRANSFER_TIMEOUT_NANOS;
     try {
-      while (!followsAnother(ending.status())) {
-        if (System.nanoTime() - endNanos > 0) {
+      while (!followsAnother(runtime.status())) {
+        if (System.nanoTime() - deadlineNanos > 0) {
           LOG.info("no other node took over the leadership in time"); // They may be stopping too.
           return;
         }
@@ -187,16 +187,16 @@ final class NodeServer implements AutoCloseable {
     return status.leader() != null && !status.leader().equals(status.self());
   }
 
-  private interface Start<T> {
+  private interface Starter<T> {
     T run() throws IOException;
   }
 
-  private <T extends AutoCloseable> T started(HostAndPort listen, Start<T> start)
+  private <T extends AutoCloseable> T startComponent(HostAndPort listen, Starter<T> starter)
       throws StartException {
     try {
-      T part = start.run();
-      parts.push(part);
-      return part;
+      T component = starter.run();
+      components.push(component);
+      return component;
     } catch (CorruptLogException e) {
       throw new StartException(String.valueOf(e.getMessage()), ServerExitCode.CORRUPT_LOG, e);
     } catch (StorageException e) {
@@ -216,23 +216,23 @@ final class NodeServer implements AutoCloseable {
 
   private static NodeConfig nodeConfig(
       ServerConfig config, ClusterMembers cluster, @Nullable Tls peerTls, NodePolicy policy) {
-    var firstMembers = new Configuration(config.members().keySet());
+    var initialMembers = new Configuration(config.members().keySet());
     Map<NodeId, InetSocketAddress> peers = new TreeMap<>();
-    config.nodes().forEach((id, address) -> peers.put(id, resolved(address)));
+    config.nodes().forEach((id, address) -> peers.put(id, resolve(address)));
     peers.remove(config.self());
     return new NodeConfig(
         new TransportConfig(
             config.self(),
-            new ClusterNumbers(
+            new ClusterIds(
                 cluster.identity().clusterId(),
                 cluster.identity().membershipId(config.members().keySet())),
-            resolved(config.listenPeer()),
+            resolve(config.listenPeer()),
             peers,
             peerTls,
-            TransportConfig.Timing.STANDARD,
+            TransportConfig.Timing.DEFAULT,
             policy),
-        firstMembers,
-        config.joins(),
+        initialMembers,
+        config.joinsExistingCluster(),
         config.dataDir(),
         config.fsyncDelay(),
         config.snapshots());
@@ -255,7 +255,7 @@ final class NodeServer implements AutoCloseable {
         config.self(), new ClusterMembers.ClusterIdentity(config.clusterToken()), nodes);
   }
 
-  private static InetSocketAddress resolved(HostAndPort address) {
+  private static InetSocketAddress resolve(HostAndPort address) {
     return new InetSocketAddress(address.getHost(), address.getPort());
   }
 

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param members the address at which this node reaches each initial member, including itself;
  *     these may be proxies, and so may differ between nodes
  * @param laterMembers the addresses of nodes that may be added later
- * @param joins whether the node joins an existing cluster; applies only if its data directory is
- *     empty
+ * @param joinsExistingCluster whether the node joins an existing cluster; applies only if its data
+ *     directory is empty
  */
 record ServerConfig(
     NodeId self,
@@ -32,7 +32,7 @@ record ServerConfig(
     @Nullable HostAndPort listenMetrics,
     SortedMap<NodeId, HostAndPort> members,
     SortedMap<NodeId, HostAndPort> laterMembers,
-    boolean joins,
+    boolean joinsExistingCluster,
     SortedMap<NodeId, HostAndPort> clientAddresses,
     String clusterToken,
     TlsOptions tls,
@@ -51,7 +51,7 @@ record ServerConfig(
 
   private static final long MAX_ELECTION_TIMEOUT_MILLIS = 50_000;
 
-  ServerConfig checked() throws ConfigException {
+  ServerConfig validate() throws ConfigException {
     if (!members.containsKey(self)) {
       throw new ConfigException(
           "--name " + self + " is not in --initial-cluster, which has " + members.keySet());
@@ -89,9 +89,9 @@ record ServerConfig(
     return this;
   }
 
-  private static void require(boolean holds, String otherwise) throws ConfigException {
-    if (!holds) {
-      throw new ConfigException(otherwise);
+  private static void require(boolean condition, String message) throws ConfigException {
+    if (!condition) {
+      throw new ConfigException(message);
     }
   }
 

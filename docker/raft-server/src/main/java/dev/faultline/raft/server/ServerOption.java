@@ -74,12 +74,12 @@ enum ServerOption {
       "Time without a leader after which a node starts an election, in milliseconds."),
   SNAPSHOT_COUNT(
       "N",
-      Long.toString(SnapshotConfig.COUNT),
+      Long.toString(SnapshotConfig.DEFAULT_COUNT),
       "Number of applied entries that triggers a snapshot and log compaction. The snapshot is",
       "postponed while the log is small compared with the data."),
   SNAPSHOT_CATCHUP_ENTRIES(
       "N",
-      Long.toString(SnapshotConfig.CATCH_UP_ENTRIES),
+      Long.toString(SnapshotConfig.DEFAULT_CATCH_UP_ENTRIES),
       "Number of entries kept before a snapshot for lagging peers. Fewer are kept if they are",
       "larger than both 16 MB and the data."),
   AUTO_COMPACTION_MODE(
@@ -161,11 +161,11 @@ enum ServerOption {
     return argument.isEmpty();
   }
 
-  boolean isForFile() {
+  boolean isAllowedInConfigFile() {
     return this != CONFIG_FILE && this != HELP;
   }
 
-  static Optional<ServerOption> named(String flag) {
+  static Optional<ServerOption> fromFlag(String flag) {
     return flag.equals("-h")
         ? Optional.of(HELP)
         : Arrays.stream(values()).filter(option -> option.flag().equals(flag)).findFirst();
@@ -173,7 +173,7 @@ enum ServerOption {
 
   String help() {
     String value = isSwitch() ? "" : " " + argument;
-    String otherwise = defaultValue == null ? "" : " (default: " + defaultValue + ")";
-    return "  " + flag() + value + otherwise + "\n      " + String.join("\n      ", description);
+    String defaultText = defaultValue == null ? "" : " (default: " + defaultValue + ")";
+    return "  " + flag() + value + defaultText + "\n      " + String.join("\n      ", description);
   }
 }

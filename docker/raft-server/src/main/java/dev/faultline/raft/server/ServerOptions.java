@@ -23,18 +23,18 @@ final class ServerOptions {
 
   private static final Pattern SCHEME = Pattern.compile("^https?://");
 
-  private final Map<ServerOption, String> given = new EnumMap<>(ServerOption.class);
+  private final Map<ServerOption, String> explicitValues = new EnumMap<>(ServerOption.class);
 
-  boolean takeIfAbsent(ServerOption option, String value) {
-    return given.putIfAbsent(option, value) == null;
+  boolean putIfAbsent(ServerOption option, String value) {
+    return explicitValues.putIfAbsent(option, value) == null;
   }
 
   boolean has(ServerOption option) {
-    return given.containsKey(option);
+    return explicitValues.containsKey(option);
   }
 
   String text(ServerOption option) {
-    String text = given.getOrDefault(option, option.defaultValue);
+    String text = explicitValues.getOrDefault(option, option.defaultValue);
     return text == null ? "" : text;
   }
 
@@ -42,9 +42,9 @@ final class ServerOptions {
     NodeId self = required(ServerOption.NAME, NodeId::new);
     HostAndPort listenPeer = required(ServerOption.LISTEN_PEER, ServerOptions::address);
     var members = value(ServerOption.INITIAL_CLUSTER, ServerOptions::addresses);
-    var later = value(ServerOption.LATER_MEMBERS, ServerOptions::addresses);
+    var laterMembers = value(ServerOption.LATER_MEMBERS, ServerOptions::addresses);
     var clients = value(ServerOption.CLIENT_ADDRESSES, ServerOptions::addresses);
-    ServerProtocol protocol = required(ServerOption.PROTOCOL, ServerProtocol::named);
+    ServerProtocol protocol = required(ServerOption.PROTOCOL, ServerProtocol::fromName);
     return new ServerConfig(
             self,
             required(ServerOption.DATA_DIR, Path::of),
@@ -52,21 +52,23 @@ final class ServerOptions {
             listenPeer,
             value(ServerOption.LISTEN_METRICS, ServerOptions::address),
             members == null ? new TreeMap<>(Map.of(self, listenPeer)) : members,
-            later == null ? new TreeMap<>() : later,
-            required(ServerOption.INITIAL_CLUSTER_STATE, text -> !isFirst(text, "new", "existing")),
+            laterMembers == null ? new TreeMap<>() : laterMembers,
+            required(
+                ServerOption.INITIAL_CLUSTER_STATE,
+                text -> !isFirstChoice(text, "new", "existing")),
             clients == null ? new TreeMap<>() : clients,
             required(ServerOption.CLUSTER_TOKEN, Function.identity()),
             TlsOptions.of(this),
             protocol,
-            ProtocolConfig.every(
+            ProtocolConfig.of(
                     required(ServerOption.HEARTBEAT_INTERVAL, ServerOptions::millis),
                     required(ServerOption.ELECTION_TIMEOUT, ServerOptions::millis))
-                .withRequests(
+                .withReplicationLimits(
                     required(ServerOption.MAX_BATCH_BYTES, ServerOptions::number),
                     required(ServerOption.MAX_INFLIGHT, ServerOptions::number))
-                .withRules(
-                    isOn(ServerOption.ENTRIES_IN_HEARTBEATS),
-                    required(ServerOption.STRICT_RECONFIG_CHECK, ServerOptions::trueOrFalse))
+                .withRaftOptions(
+                    isEnabled(ServerOption.ENTRIES_IN_HEARTBEATS),
+                    required(ServerOption.STRICT_RECONFIG_CHECK, ServerOptions::parseBoolean))
                 .withLimits(
                     required(ServerOption.MAX_STEP_ENTRIES, ServerOptions::number),
                     Math.min(ProtocolConfig.MAX_HELD_BYTES, size(ServerOption.MAX_HELD_BYTES))),
@@ -74,40 +76,40 @@ final class ServerOptions {
                     required(ServerOption.SNAPSHOT_COUNT, ServerOptions::number),
                     required(ServerOption.SNAPSHOT_CATCHUP_ENTRIES, ServerOptions::number),
                     size(ServerOption.MAX_PART_BYTES))
-                .holding(size(ServerOption.MAX_HELD_BYTES)),
+                .withMaxHeldBytes(size(ServerOption.MAX_HELD_BYTES)),
             required(
                 ServerOption.AUTO_COMPACTION_RETENTION,
                 required(ServerOption.AUTO_COMPACTION_MODE, ServerOptions::compactionMode)),
             required(ServerOption.FSYNC_DELAY, ServerOptions::millis),
-            isOn(ServerOption.SETTABLE_CLOCK),
+            isEnabled(ServerOption.SETTABLE_CLOCK),
             value(ServerOption.DEVIATION, protocol::deviation),
-            isOn(ServerOption.EXIT_WITH_STDIN),
+            isEnabled(ServerOption.EXIT_WITH_STDIN),
             required(ServerOption.LOG_LEVEL, ServerOptions::level))
-        .checked();
+        .validate();
   }
 
   /** Returns the value of a size limit, which is unlimited unless the option is given. */
   private int size(ServerOption option) throws ConfigException {
-    return has(option) ? required(option, ServerOptions::number) : SnapshotConfig.ANY_SIZE;
+    return has(option) ? required(option, ServerOptions::number) : SnapshotConfig.UNLIMITED;
   }
 
-  boolean isOn(ServerOption option) throws ConfigException {
-    return has(option) && required(option, ServerOptions::trueOrFalse);
+  boolean isEnabled(ServerOption option) throws ConfigException {
+    return has(option) && required(option, ServerOptions::parseBoolean);
   }
 
-  private <T> T required(ServerOption option, Function<String, T> reader) throws ConfigException {
-    T value = value(option, reader);
+  private <T> T required(ServerOption option, Function<String, T> parser) throws ConfigException {
+    T value = value(option, parser);
     if (value == null) {
       throw new ConfigException(option.flag() + " is required");
     }
     return value;
   }
 
-  private <T> @Nullable T value(ServerOption option, Function<String, T> reader)
+  private <T> @Nullable T value(ServerOption option, Function<String, T> parser)
       throws ConfigException {
-    String text = given.getOrDefault(option, option.defaultValue);
+    String text = explicitValues.getOrDefault(option, option.defaultValue);
     try {
-      return text == null ? null : reader.apply(text);
+      return text == null ? null : parser.apply(text);
     } catch (IllegalArgumentException e) {
       throw new ConfigException(option.flag() + ": " + e.getMessage());
     }
@@ -121,20 +123,20 @@ final class ServerOptions {
     return number(text, "a whole number");
   }
 
-  private static int number(String text, String what) {
+  private static int number(String text, String expected) {
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException("'" + text + "' is not " + what, e);
+      throw new IllegalArgumentException("'" + text + "' is not " + expected, e);
     }
   }
 
-  private static boolean trueOrFalse(String text) {
-    return isFirst(text, "true", "false");
+  private static boolean parseBoolean(String text) {
+    return isFirstChoice(text, "true", "false");
   }
 
   /** Returns whether {@code text} is {@code first}. Throws if it is neither of the two choices. */
-  static boolean isFirst(String text, String first, String second) {
+  static boolean isFirstChoice(String text, String first, String second) {
     if (!text.equals(first) && !text.equals(second)) {
       throw new IllegalArgumentException("'" + text + "' is neither " + first + " nor " + second);
     }
@@ -166,7 +168,7 @@ final class ServerOptions {
   }
 
   private static Function<String, AutoCompaction> compactionMode(String text) {
-    return isFirst(text, "periodic", "revision")
+    return isFirstChoice(text, "periodic", "revision")
         ? ServerOptions::periodicCompaction
         : ServerOptions::revisionCompaction;
   }
@@ -176,7 +178,7 @@ final class ServerOptions {
     if (revisions < 0) {
       throw new IllegalArgumentException("'" + retention + "' is not a number of revisions");
     }
-    return revisions == 0 ? AutoCompaction.NEVER : AutoCompaction.keeping(revisions);
+    return revisions == 0 ? AutoCompaction.NEVER : AutoCompaction.retainingRevisions(revisions);
   }
 
   private static AutoCompaction periodicCompaction(String retention) {

@@ -24,7 +24,7 @@ public enum ServerProtocol {
 
   Deviation deviation(String flag) {
     List<String> flags = deviations().stream().map(Deviation::flag).toList();
-    return Deviation.named(flag, deviations())
+    return Deviation.fromFlag(flag, deviations())
         .orElseThrow(() ->
             new IllegalArgumentException(
                 "unknown deviation '%s'%s (there are: %s)"
@@ -49,7 +49,7 @@ public enum ServerProtocol {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  static ServerProtocol named(String text) {
-    return ServerOptions.isFirst(text, "raft", "paxos") ? RAFT : PAXOS;
+  static ServerProtocol fromName(String text) {
+    return ServerOptions.isFirstChoice(text, "raft", "paxos") ? RAFT : PAXOS;
   }
 }

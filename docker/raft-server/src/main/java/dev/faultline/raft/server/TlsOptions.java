@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * an error here, whereas etcd continues without the certificate.
  */
 record TlsOptions(
-    @Nullable TlsSettings clients, @Nullable TlsSettings peers, boolean securesMetrics) {
+    @Nullable TlsSettings clients, @Nullable TlsSettings peers, boolean metricsUseTls) {
 
   static final TlsOptions NONE = new TlsOptions(null, null, false);
 
-  private static final String SECURED = "https://";
-  private static final String PLAIN = "http://";
+  private static final String HTTPS_PREFIX = "https://";
+  private static final String HTTP_PREFIX = "http://";
 
   static TlsOptions of(ServerOptions options) throws ConfigException {
     TlsSettings clients =
@@ -34,14 +34,14 @@ record TlsOptions(
             ServerOption.PEER_KEY_FILE,
             ServerOption.PEER_TRUSTED_CA_FILE,
             ServerOption.PEER_CLIENT_CERT_AUTH);
-    boolean securesMetrics = options.text(ServerOption.LISTEN_METRICS).startsWith(SECURED);
-    if (securesMetrics) {
+    boolean metricsUseTls = options.text(ServerOption.LISTEN_METRICS).startsWith(HTTPS_PREFIX);
+    if (metricsUseTls) {
       checkScheme(options, ServerOption.LISTEN_METRICS, clients, ServerOption.CERT_FILE);
     }
     checkScheme(options, ServerOption.LISTEN_CLIENT, clients, ServerOption.CERT_FILE);
     checkScheme(options, ServerOption.LISTEN_PEER, peers, ServerOption.PEER_CERT_FILE);
     checkScheme(options, ServerOption.INITIAL_CLUSTER, peers, ServerOption.PEER_CERT_FILE);
-    return new TlsOptions(clients, peers, securesMetrics);
+    return new TlsOptions(clients, peers, metricsUseTls);
   }
 
   private static @Nullable TlsSettings settings(
@@ -49,17 +49,20 @@ record TlsOptions(
       ServerOption certificate,
       ServerOption key,
       ServerOption authorities,
-      ServerOption demand)
+      ServerOption clientAuth)
       throws ConfigException {
     TlsFile certificateFile = file(options, certificate);
     TlsFile keyFile = file(options, key);
     TlsFile authoritiesFile = file(options, authorities);
-    boolean demands = options.isOn(demand);
+    boolean requiresClientAuth = options.isEnabled(clientAuth);
     if (certificateFile != null && keyFile != null) {
       return new TlsSettings(
-          certificateFile, keyFile, authoritiesFile, demands || authoritiesFile != null);
+          certificateFile, keyFile, authoritiesFile, requiresClientAuth || authoritiesFile != null);
     }
-    if (certificateFile != null || keyFile != null || authoritiesFile != null || demands) {
+    if (certificateFile != null
+        || keyFile != null
+        || authoritiesFile != null
+        || requiresClientAuth) {
       throw new ConfigException(
           "TLS needs both %s and %s; %s is missing"
               .formatted(
@@ -82,11 +85,11 @@ record TlsOptions(
       ServerOption certificate)
       throws ConfigException {
     String text = options.text(addresses);
-    if (tls == null && text.contains(SECURED)) {
+    if (tls == null && text.contains(HTTPS_PREFIX)) {
       throw new ConfigException(
           addresses.flag() + " says https://, which needs " + certificate.flag());
     }
-    if (tls != null && text.contains(PLAIN)) {
+    if (tls != null && text.contains(HTTP_PREFIX)) {
       throw new ConfigException(
           "%s uses http://, but %s is set; use https://, or remove the certificate"
               .formatted(addresses.flag(), certificate.flag()));

@@ -31,13 +31,14 @@ import java.util.function.Function;
 public final class CertificateAuthority {
 
   private static final byte[] SIGNATURE_ALGORITHM =
-      Der.sequence(Der.identifier("2a8648ce3d040302")); // ecdsa-with-SHA256
+      Der.sequence(Der.objectIdentifier("2a8648ce3d040302")); // ecdsa-with-SHA256
 
-  private static final byte[] BOTH_ENDS =
+  private static final byte[] SERVER_AND_CLIENT_AUTH =
       extension(
           "551d25", // extended key usage: serverAuth and clientAuth
           false,
-          Der.sequence(Der.identifier("2b06010505070301"), Der.identifier("2b06010505070302")));
+          Der.sequence(
+              Der.objectIdentifier("2b06010505070301"), Der.objectIdentifier("2b06010505070302")));
 
   private static final int SERIAL_BITS = 63;
   private static final int KEY_ID_BYTES = 20;
@@ -48,46 +49,52 @@ public final class CertificateAuthority {
   private static final int ED25519_POINT_BYTES = 32;
 
   /** The first year that must be encoded with four digits, as GeneralizedTime. */
-  private static final int LONG_YEARS = 2050;
+  private static final int FIRST_GENERALIZED_TIME_YEAR = 2050;
 
   private final String name;
   private final Instant from;
-  private final Instant until;
-  private final Function<String, SecureRandom> randomOf;
+  private final Instant notAfter;
+  private final Function<String, SecureRandom> randomForSubject;
   private final KeyPair keys;
   private final X509Certificate certificate;
 
   private CertificateAuthority(
-      String name, Instant from, Instant until, Function<String, SecureRandom> randomOf)
+      String name,
+      Instant notBefore,
+      Instant notAfter,
+      Function<String, SecureRandom> randomForSubject)
       throws GeneralSecurityException {
     this.name = name;
-    this.from = from;
-    this.until = until;
-    this.randomOf = randomOf;
-    SecureRandom random = randomOf.apply(name);
+    this.from = notBefore;
+    this.notAfter = notAfter;
+    this.randomForSubject = randomForSubject;
+    SecureRandom random = randomForSubject.apply(name);
     this.keys = newKeys(random);
     this.certificate =
-        signed(
+        sign(
             random,
             name,
             keys.getPublic(),
             extension("551d13", true, Der.sequence(Der.TRUE)), // basic constraints: CA
-            usage(1, 0b110)); // keyCertSign and cRLSign
+            keyUsage(1, 0b110)); // keyCertSign and cRLSign
   }
 
-  public static CertificateAuthority create(String name, Instant from, Instant until) {
+  public static CertificateAuthority create(String name, Instant notBefore, Instant notAfter) {
     SecureRandom random = new SecureRandom();
-    return create(name, from, until, unused -> random);
+    return create(name, notBefore, notAfter, unused -> random);
   }
 
   /**
    * Creates an authority that takes the key, serial number and signature of each certificate from
-   * the generator that {@code randomOf} returns for its subject.
+   * the generator that {@code randomForSubject} returns for its subject.
    */
   public static CertificateAuthority create(
-      String name, Instant from, Instant until, Function<String, SecureRandom> randomOf) {
+      String name,
+      Instant notBefore,
+      Instant notAfter,
+      Function<String, SecureRandom> randomForSubject) {
     try {
-      return new CertificateAuthority(name, from, until, randomOf);
+      return new CertificateAuthority(name, notBefore, notAfter, randomForSubject);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK cannot make certificates", e);
     }
@@ -99,7 +106,7 @@ public final class CertificateAuthority {
 
   public Identity issue(String subject, Collection<InetAddress> addresses) {
     try {
-      SecureRandom random = randomOf.apply(subject);
+      SecureRandom random = randomForSubject.apply(subject);
       return issue(random, subject, newKeys(random), addresses);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK cannot make certificates", e);
@@ -109,22 +116,28 @@ public final class CertificateAuthority {
   private Identity issue(
       SecureRandom random, String subject, KeyPair subjectKeys, Collection<InetAddress> addresses)
       throws GeneralSecurityException {
-    byte[] signatures = usage(7, 0x80);
+    byte[] signatureUsage = keyUsage(7, 0x80);
     byte[][] names =
         addresses.stream()
-            .map(address -> Der.value(Der.CONTEXT | 7, address.getAddress()))
+            .map(address -> Der.encode(Der.CONTEXT_PRIMITIVE | 7, address.getAddress()))
             .toArray(byte[][]::new);
-    byte[] alternatives = // subject alternative names, omitted if empty
+    byte[] subjectAltNames = // subject alternative names, omitted if empty
         addresses.isEmpty() ? new byte[0] : extension("551d11", false, Der.sequence(names));
     X509Certificate signed =
-        signed(random, subject, subjectKeys.getPublic(), signatures, BOTH_ENDS, alternatives);
+        sign(
+            random,
+            subject,
+            subjectKeys.getPublic(),
+            signatureUsage,
+            SERVER_AND_CLIENT_AUTH,
+            subjectAltNames);
     return new Identity(subjectKeys.getPrivate(), List.of(signed));
   }
 
   /** Issues a certificate without addresses for an Ed25519 key, which signs deterministically. */
   public Identity issueEd25519(String subject) {
     try {
-      SecureRandom random = randomOf.apply(subject);
+      SecureRandom random = randomForSubject.apply(subject);
       KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
       generator.initialize(NamedParameterSpec.ED25519, random);
       return issue(random, subject, generator.generateKeyPair(), List.of());
@@ -139,42 +152,45 @@ public final class CertificateAuthority {
     return generator.generateKeyPair();
   }
 
-  private static byte[] usage(int unusedBits, int bits) {
-    return extension("551d0f", true, Der.bits(unusedBits, new byte[] {(byte) bits}));
+  private static byte[] keyUsage(int unusedBits, int bits) {
+    return extension("551d0f", true, Der.bitString(unusedBits, new byte[] {(byte) bits}));
   }
 
   private static byte[] extension(String identifier, boolean critical, byte[] value) {
-    byte[] wrapped = Der.value(Der.OCTET_STRING, value);
-    return Der.sequence(Der.identifier(identifier), critical ? Der.TRUE : new byte[0], wrapped);
+    byte[] wrapped = Der.encode(Der.OCTET_STRING, value);
+    return Der.sequence(
+        Der.objectIdentifier(identifier), critical ? Der.TRUE : new byte[0], wrapped);
   }
 
-  private X509Certificate signed(
+  private X509Certificate sign(
       SecureRandom random, String subject, PublicKey subjectKey, byte[]... extensions)
       throws GeneralSecurityException {
     byte[] contents =
         Der.sequence(
-            Der.value(Der.PART, Der.value(Der.INTEGER, new byte[] {2})), // version 3
-            Der.value(Der.INTEGER, new BigInteger(SERIAL_BITS, random).toByteArray()),
+            Der.encode(
+                Der.CONTEXT_CONSTRUCTED, Der.encode(Der.INTEGER, new byte[] {2})), // version 3
+            Der.encode(Der.INTEGER, new BigInteger(SERIAL_BITS, random).toByteArray()),
             SIGNATURE_ALGORITHM,
             commonName(name),
-            Der.sequence(time(from), time(until)),
+            Der.sequence(time(from), time(notAfter)),
             commonName(subject),
             subjectKey.getEncoded(),
-            Der.value(
-                Der.PART | 3,
+            Der.encode(
+                Der.CONTEXT_CONSTRUCTED | 3,
                 Der.sequence(
                     Bytes.concat(extensions),
                     // subject and authority key identifiers
-                    extension("551d0e", false, Der.value(Der.OCTET_STRING, keyId(subjectKey))),
+                    extension("551d0e", false, Der.encode(Der.OCTET_STRING, keyId(subjectKey))),
                     extension(
                         "551d23",
                         false,
-                        Der.sequence(Der.value(Der.CONTEXT, keyId(keys.getPublic())))))));
+                        Der.sequence(
+                            Der.encode(Der.CONTEXT_PRIMITIVE, keyId(keys.getPublic())))))));
     Signature signature = Signature.getInstance("SHA256withECDSA");
     signature.initSign(keys.getPrivate(), random);
     signature.update(contents);
     return Identity.certificate(
-        Der.sequence(contents, SIGNATURE_ALGORITHM, Der.bits(0, signature.sign())));
+        Der.sequence(contents, SIGNATURE_ALGORITHM, Der.bitString(0, signature.sign())));
   }
 
   /** Computes a key identifier by method 1 of RFC 7093. */
@@ -187,16 +203,16 @@ public final class CertificateAuthority {
   }
 
   private static byte[] commonName(String name) {
-    byte[] text = Der.value(Der.UTF8_STRING, name.getBytes(StandardCharsets.UTF_8));
-    return Der.sequence(Der.value(Der.SET, Der.sequence(Der.identifier("550403"), text)));
+    byte[] text = Der.encode(Der.UTF8_STRING, name.getBytes(StandardCharsets.UTF_8));
+    return Der.sequence(Der.encode(Der.SET, Der.sequence(Der.objectIdentifier("550403"), text)));
   }
 
   private static byte[] time(Instant time) {
     OffsetDateTime utc = time.atOffset(ZoneOffset.UTC);
-    boolean isShort = utc.getYear() < LONG_YEARS;
-    String pattern = isShort ? "yyMMddHHmmss'Z'" : "yyyyMMddHHmmss'Z'";
-    return Der.value(
-        isShort ? Der.UTC_TIME : Der.GENERALIZED_TIME,
+    boolean usesUtcTime = utc.getYear() < FIRST_GENERALIZED_TIME_YEAR;
+    String pattern = usesUtcTime ? "yyMMddHHmmss'Z'" : "yyyyMMddHHmmss'Z'";
+    return Der.encode(
+        usesUtcTime ? Der.UTC_TIME : Der.GENERALIZED_TIME,
         utc.format(DateTimeFormatter.ofPattern(pattern)).getBytes(StandardCharsets.US_ASCII));
   }
 }

@@ -26,29 +26,29 @@ public final class CertificateRenewal implements AutoCloseable {
   private final List<Tls> ends;
   private final InstantSource clock;
   private final Map<Tls, String> reportedProblems = new HashMap<>();
-  private final ScheduledExecutorService thread =
+  private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("certificate-renewal").factory());
 
-  public CertificateRenewal(List<Tls> ends, InstantSource clock) {
-    this.ends = List.copyOf(ends);
+  public CertificateRenewal(List<Tls> endpoints, InstantSource clock) {
+    this.ends = List.copyOf(endpoints);
     this.clock = clock;
     var unused =
-        thread.scheduleWithFixedDelay(
+        executor.scheduleWithFixedDelay(
             this::renewIfChanged, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void renewIfChanged() {
-    for (Tls end : ends) {
+    for (Tls endpoint : ends) {
       try {
-        if (end.renew(clock.instant())) {
-          log.info("{} was renewed", end);
+        if (endpoint.renew(clock.instant())) {
+          log.info("{} was renewed", endpoint);
         }
-        reportedProblems.remove(end);
+        reportedProblems.remove(endpoint);
       } catch (TlsFileException | RuntimeException e) {
-        String trouble = String.valueOf(e.getMessage());
-        if (!trouble.equals(reportedProblems.put(end, trouble))) {
-          log.warn("the certificate in use is kept: {}", trouble);
+        String problem = String.valueOf(e.getMessage());
+        if (!problem.equals(reportedProblems.put(endpoint, problem))) {
+          log.warn("the certificate in use is kept: {}", problem);
         }
       }
     }
@@ -56,6 +56,6 @@ public final class CertificateRenewal implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    executor.shutdownNow();
   }
 }

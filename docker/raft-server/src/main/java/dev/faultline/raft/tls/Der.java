@@ -19,9 +19,9 @@ final class Der {
    * The base of context-specific tags for primitive values. The next constant is the base for
    * constructed values.
    */
-  static final int CONTEXT = 0x80;
+  static final int CONTEXT_PRIMITIVE = 0x80;
 
-  static final int PART = 0xa0;
+  static final int CONTEXT_CONSTRUCTED = 0xa0;
   static final byte[] TRUE = {1, 1, -1};
 
   private static final int BIT_STRING = 0x03;
@@ -31,7 +31,7 @@ final class Der {
 
   private Der() {}
 
-  static byte[] value(int tag, byte[]... parts) {
+  static byte[] encode(int tag, byte[]... parts) {
     byte[] contents = Bytes.concat(parts);
     byte[] length = BigInteger.valueOf(contents.length).toByteArray();
     if (contents.length < LONG_FORM) {
@@ -46,19 +46,19 @@ final class Der {
   }
 
   static byte[] sequence(byte[]... parts) {
-    return value(SEQUENCE, parts);
+    return encode(SEQUENCE, parts);
   }
 
-  /** Encodes a BIT STRING whose last {@code unused} bits are padding. */
-  static byte[] bits(int unused, byte[] bits) {
-    return value(BIT_STRING, new byte[] {(byte) unused}, bits);
+  /** Encodes a BIT STRING whose last {@code unusedBits} bits are padding. */
+  static byte[] bitString(int unusedBits, byte[] bits) {
+    return encode(BIT_STRING, new byte[] {(byte) unusedBits}, bits);
   }
 
   /**
    * Encodes an OBJECT IDENTIFIER from its content bytes in hexadecimal. For example, 551d0f is
    * 2.5.29.15.
    */
-  static byte[] identifier(String hex) {
-    return value(OBJECT_IDENTIFIER, HexFormat.of().parseHex(hex));
+  static byte[] objectIdentifier(String hex) {
+    return encode(OBJECT_IDENTIFIER, HexFormat.of().parseHex(hex));
   }
 }

@@ -36,8 +36,8 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     requireValid(chain.getFirst(), certificateFile, now);
     PublicKey publicKey = chain.getFirst().getPublicKey();
     PrivateKey key = privateKey(keyFile, publicKey);
-    if (!belongTogether(key, publicKey)) {
-      throw keyFile.wrong("not the key of the certificate in " + certificateFile);
+    if (!isKeyPair(key, publicKey)) {
+      throw keyFile.error("not the key of the certificate in " + certificateFile);
     }
     return new Identity(key, chain);
   }
@@ -50,7 +50,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
       }
     }
     if (certificates.isEmpty()) {
-      throw file.wrong("no certificate in it; it has to be in PEM, with BEGIN CERTIFICATE");
+      throw file.error("no certificate in it; it has to be in PEM, with BEGIN CERTIFICATE");
     }
     return certificates;
   }
@@ -59,7 +59,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     try {
       return certificate(bytes);
     } catch (CertificateException e) {
-      throw file.wrong("a certificate in it is damaged: " + e.getMessage());
+      throw file.error("a certificate in it is damaged: " + e.getMessage());
     }
   }
 
@@ -74,10 +74,10 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     Instant from = certificate.getNotBefore().toInstant();
     Instant until = certificate.getNotAfter().toInstant();
     if (now.isAfter(until)) {
-      throw file.wrong("expired at " + until + "; renew it, or look at this machine's clock");
+      throw file.error("expired at " + until + "; renew it, or look at this machine's clock");
     }
     if (now.isBefore(from)) {
-      throw file.wrong("not valid before " + from + "; look at this machine's clock");
+      throw file.error("not valid before " + from + "; look at this machine's clock");
     }
   }
 
@@ -85,19 +85,19 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     Optional<PemBlock> found =
         file.read().stream().filter(block -> block.label().endsWith(PRIVATE_KEY)).findFirst();
     if (found.isEmpty()) {
-      throw file.wrong("no private key in it; it has to be in PEM, with BEGIN PRIVATE KEY");
+      throw file.error("no private key in it; it has to be in PEM, with BEGIN PRIVATE KEY");
     }
     PemBlock block = found.get();
     if (block.label().startsWith("ENCRYPTED")) {
-      throw file.wrong(
+      throw file.error(
           "encrypted; write the key without a passphrase: openssl pkey -in FILE -out OTHER");
     }
     try {
-      byte[] bytes = block.label().equals(PRIVATE_KEY) ? block.bytes() : wrapped(block, publicKey);
+      byte[] bytes = block.label().equals(PRIVATE_KEY) ? block.bytes() : toPkcs8(block, publicKey);
       return KeyFactory.getInstance(publicKey.getAlgorithm())
           .generatePrivate(new PKCS8EncodedKeySpec(bytes));
     } catch (GeneralSecurityException | IllegalArgumentException unused) {
-      throw file.wrong("no key of the kind that its certificate has, " + publicKey.getAlgorithm());
+      throw file.error("no key of the kind that its certificate has, " + publicKey.getAlgorithm());
     }
   }
 
@@ -106,25 +106,25 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
    * format that the JDK reads. It prefixes the key bytes with the algorithm identifier from the
    * certificate.
    */
-  private static byte[] wrapped(PemBlock block, PublicKey publicKey) {
+  private static byte[] toPkcs8(PemBlock block, PublicKey publicKey) {
     byte[] key = publicKey.getEncoded();
     // Skip the outer length, in short or long form. The algorithm's length has the short form for
     // RSA and EC. For DSA it does not, and this fails.
     int start = key[1] < 0 ? 2 + (key[1] & 0x7f) : 2;
     byte[] algorithm = Arrays.copyOfRange(key, start, start + 2 + key[start + 1]);
-    byte[] version = Der.value(Der.INTEGER, new byte[1]);
-    return Der.sequence(version, algorithm, Der.value(Der.OCTET_STRING, block.bytes()));
+    byte[] version = Der.encode(Der.INTEGER, new byte[1]);
+    return Der.sequence(version, algorithm, Der.encode(Der.OCTET_STRING, block.bytes()));
   }
 
-  private static boolean belongTogether(PrivateKey key, PublicKey publicKey) {
-    byte[] anything = publicKey.getEncoded();
+  private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) {
+    byte[] testData = publicKey.getEncoded();
     try {
       Signature signature = Signature.getInstance(signatureAlgorithm(key));
       signature.initSign(key);
-      signature.update(anything);
+      signature.update(testData);
       byte[] signed = signature.sign();
       signature.initVerify(publicKey);
-      signature.update(anything);
+      signature.update(testData);
       return signature.verify(signed);
     } catch (GeneralSecurityException unused) {
       return false;

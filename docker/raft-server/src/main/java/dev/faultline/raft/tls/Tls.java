@@ -26,19 +26,19 @@ public final class Tls {
   private static final Logger log = LoggerFactory.getLogger(Tls.class);
 
   private final TlsSettings settings;
-  private final AdvancedTlsX509KeyManager shown = new AdvancedTlsX509KeyManager();
+  private final AdvancedTlsX509KeyManager keyManager = new AdvancedTlsX509KeyManager();
   private final SSLContext context;
   private volatile Identity identity;
 
   private Tls(TlsSettings settings, Identity identity, @Nullable List<X509Certificate> trusted) {
     this.settings = settings;
     this.identity = identity;
-    show(identity, shown);
-    this.context = context(shown, trusted, null);
+    installIdentity(identity, keyManager);
+    this.context = context(keyManager, trusted, null);
   }
 
-  private static void show(Identity next, AdvancedTlsX509KeyManager shown) {
-    shown.updateIdentityCredentials(next.chain().toArray(X509Certificate[]::new), next.key());
+  private static void installIdentity(Identity next, AdvancedTlsX509KeyManager keyManager) {
+    keyManager.updateIdentityCredentials(next.chain().toArray(X509Certificate[]::new), next.key());
   }
 
   /**
@@ -63,29 +63,29 @@ public final class Tls {
    * half a second, mostly for class loading. Doing it before the node starts serving avoids
    * blocking the thread that also runs elections.
    */
-  public void rehearse() {
-    SSLEngine dialler = context.createSSLEngine("rehearsal", 0);
-    dialler.setUseClientMode(true);
+  public void warmUp() {
+    SSLEngine client = context.createSSLEngine("rehearsal", 0);
+    client.setUseClientMode(true);
     try {
-      shakeHands(dialler, acceptingEngine());
+      handshake(client, serverEngine());
     } catch (Exception e) {
       // Not an error: only its peers need to trust its certificate.
       log.debug("{} does not trust itself", this, e);
     }
   }
 
-  static void shakeHands(SSLEngine dialler, SSLEngine acceptor) {
-    var one = new EmbeddedChannel(new SslHandler(dialler));
-    var other = new EmbeddedChannel(new SslHandler(acceptor));
+  static void handshake(SSLEngine client, SSLEngine server) {
+    var clientChannel = new EmbeddedChannel(new SslHandler(client));
+    var serverChannel = new EmbeddedChannel(new SslHandler(server));
     try {
-      while (passOn(one, other) || passOn(other, one)) {}
+      while (forward(clientChannel, serverChannel) || forward(serverChannel, clientChannel)) {}
     } finally { // Release any unsent alert, or Netty warns of a leak.
-      one.releaseOutbound();
-      other.releaseOutbound();
+      clientChannel.releaseOutbound();
+      serverChannel.releaseOutbound();
     }
   }
 
-  private static boolean passOn(EmbeddedChannel from, EmbeddedChannel to) {
+  private static boolean forward(EmbeddedChannel from, EmbeddedChannel to) {
     Object bytes = from.readOutbound();
     if (bytes != null) {
       to.writeInbound(bytes);
@@ -93,24 +93,26 @@ public final class Tls {
     return bytes != null;
   }
 
-  public static SSLContext client(Identity identity, X509Certificate authority) {
-    return client(identity, authority, new SecureRandom());
+  public static SSLContext clientContext(Identity identity, X509Certificate authority) {
+    return clientContext(identity, authority, new SecureRandom());
   }
 
   /** Returns a client's context whose handshakes take their nonces and keys from {@code random}. */
-  public static SSLContext client(
+  public static SSLContext clientContext(
       Identity identity, X509Certificate authority, SecureRandom random) {
-    var shown = new AdvancedTlsX509KeyManager();
-    show(identity, shown);
-    return context(shown, List.of(authority), random);
+    var keyManager = new AdvancedTlsX509KeyManager();
+    installIdentity(identity, keyManager);
+    return context(keyManager, List.of(authority), random);
   }
 
   private static SSLContext context(
-      KeyManager shown, @Nullable List<X509Certificate> trusted, @Nullable SecureRandom random) {
+      KeyManager keyManager,
+      @Nullable List<X509Certificate> trusted,
+      @Nullable SecureRandom random) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
-          new KeyManager[] {shown}, trusted == null ? null : trustManagers(trusted), random);
+          new KeyManager[] {keyManager}, trusted == null ? null : trustManagers(trusted), random);
       return context;
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("this JDK has no TLS", e);
@@ -129,23 +131,23 @@ public final class Tls {
     return factory.getTrustManagers();
   }
 
-  public boolean demandsCertificates() {
-    return settings.demandsCertificates();
+  public boolean requiresClientAuth() {
+    return settings.requiresClientAuth();
   }
 
   public SSLContext context() {
     return context;
   }
 
-  public SSLEngine acceptingEngine() {
+  public SSLEngine serverEngine() {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
-    engine.setNeedClientAuth(demandsCertificates());
+    engine.setNeedClientAuth(requiresClientAuth());
     return engine;
   }
 
   /** Returns a client-side engine for a connection to {@code host}, with host name verification. */
-  public SSLEngine diallingEngine(String host, int port) {
+  public SSLEngine clientEngine(String host, int port) {
     SSLEngine engine = context.createSSLEngine(host, port);
     engine.setUseClientMode(true);
     SSLParameters parameters = engine.getSSLParameters();
@@ -160,7 +162,7 @@ public final class Tls {
       return false;
     }
     identity = next;
-    show(next, shown);
+    installIdentity(next, keyManager);
     return true;
   }
 
@@ -175,11 +177,11 @@ public final class Tls {
    * @param certificate the file with the endpoint's certificate, followed by any intermediate
    *     certificates
    * @param authorities the file with the trusted CA certificates, or null for the JDK's defaults
-   * @param demandsCertificates whether clients must present a certificate
+   * @param requiresClientAuth whether clients must present a certificate
    */
   public record TlsSettings(
       TlsFile certificate,
       TlsFile key,
       @Nullable TlsFile authorities,
-      boolean demandsCertificates) {}
+      boolean requiresClientAuth) {}
 }

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLSocket;
 public record TlsConnection(SSLSocket socket, long handshakeNanos) implements AutoCloseable {
 
   /** Performs the TLS handshake over {@code connection}, whose socket timeout limits each read. */
-  public static TlsConnection over(Socket connection, SSLContext context) throws IOException {
+  public static TlsConnection handshake(Socket connection, SSLContext context) throws IOException {
     long startNanos = System.nanoTime();
     var socket =
         (SSLSocket)
@@ -28,7 +28,7 @@ public record TlsConnection(SSLSocket socket, long handshakeNanos) implements Au
       // Close without a TLS alert, which the other side would take for a rejection. The JDK wraps a
       // read timeout in a TLS error, so unwrap it.
       connection.close();
-      throw e.getCause() instanceof SocketTimeoutException silence ? silence : e;
+      throw e.getCause() instanceof SocketTimeoutException timeout ? timeout : e;
     }
   }
 

@@ -20,22 +20,22 @@ public record TlsFile(String option, Path path) {
     try {
       return PemBlock.read(Files.readString(path, StandardCharsets.ISO_8859_1));
     } catch (NoSuchFileException e) {
-      throw wrong("there is no such file", e);
+      throw error("there is no such file", e);
     } catch (AccessDeniedException e) {
-      throw wrong("this process's user may not read it; change its owner or its mode", e);
+      throw error("this process's user may not read it; change its owner or its mode", e);
     } catch (IOException e) {
-      throw wrong("cannot be read: " + e.getMessage(), e);
+      throw error("cannot be read: " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
-      throw wrong("damaged: " + e.getMessage(), e);
+      throw error("damaged: " + e.getMessage(), e);
     }
   }
 
-  TlsFileException wrong(String what) {
-    return new TlsFileException(this + ": " + what);
+  TlsFileException error(String message) {
+    return new TlsFileException(this + ": " + message);
   }
 
-  private TlsFileException wrong(String what, Exception cause) {
-    TlsFileException exception = wrong(what);
+  private TlsFileException error(String message, Exception cause) {
+    TlsFileException exception = error(message);
     exception.initCause(cause);
     return exception;
   }

@@ -40,7 +40,7 @@ final class FrameCodec {
           case PeerFrame.Ping(long unused, int paddingBytes) ->
               Byte.BYTES + Long.BYTES + paddingBytes;
           case PeerFrame.Pong unused -> Byte.BYTES + Long.BYTES;
-          case PeerFrame.Carry(var message) -> message.sizeBytes();
+          case PeerFrame.Data(var message) -> message.sizeBytes();
         };
   }
 
@@ -51,40 +51,41 @@ final class FrameCodec {
       case PeerFrame.Ping(long token, int paddingBytes) ->
           out.put(PING).putLong(token).put(new byte[paddingBytes]);
       case PeerFrame.Pong(long token) -> out.put(PONG).putLong(token);
-      case PeerFrame.Carry(var message) -> message.write(out);
+      case PeerFrame.Data(var message) -> message.write(out);
     }
     int bodyBytes = out.position() - start - HEADER_BYTES;
     out.putInt(start, bodyBytes);
     out.putInt(start + Integer.BYTES, EntryCodec.crc(out.slice(start + HEADER_BYTES, bodyBytes)));
   }
 
-  static ByteBuf encode(ByteBufAllocator memory, PeerFrame frame) {
+  static ByteBuf encode(ByteBufAllocator allocator, PeerFrame frame) {
     int sizeBytes = sizeBytes(frame);
-    ByteBuf bytes = memory.ioBuffer(sizeBytes, sizeBytes);
+    ByteBuf bytes = allocator.ioBuffer(sizeBytes, sizeBytes);
     write(bytes.internalNioBuffer(0, sizeBytes), frame);
     return bytes.writerIndex(sizeBytes);
   }
 
   /** Reads one frame, or returns null without consuming anything if it is incomplete. */
-  static @Nullable PeerFrame read(ByteBuf arrived, Function<ByteBuffer, Message> messages)
+  static @Nullable PeerFrame read(ByteBuf in, Function<ByteBuffer, Message> messageDecoder)
       throws ProtocolException {
-    if (arrived.readableBytes() < HEADER_BYTES) {
+    if (in.readableBytes() < HEADER_BYTES) {
       return null;
     }
-    int length = arrived.getInt(arrived.readerIndex());
+    int length = in.getInt(in.readerIndex());
     if (length < 1 || length > MAX_BODY_BYTES) {
       throw new ProtocolException("a frame of " + length + " bytes");
     }
-    if (arrived.readableBytes() - HEADER_BYTES < length) {
+    if (in.readableBytes() - HEADER_BYTES < length) {
       return null;
     }
-    int crc = arrived.skipBytes(Integer.BYTES).readInt();
-    ByteBuffer body = arrived.nioBuffer(arrived.readerIndex(), length);
-    arrived.skipBytes(length);
-    return decode(body, crc, messages);
+    int crc = in.skipBytes(Integer.BYTES).readInt();
+    ByteBuffer body = in.nioBuffer(in.readerIndex(), length);
+    in.skipBytes(length);
+    return decode(body, crc, messageDecoder);
   }
 
-  private static PeerFrame decode(ByteBuffer body, int crc, Function<ByteBuffer, Message> messages)
+  private static PeerFrame decode(
+      ByteBuffer body, int crc, Function<ByteBuffer, Message> messageDecoder)
       throws ProtocolException {
     if (EntryCodec.crc(body.duplicate()) != crc) {
       throw new ProtocolException("a frame fails its checksum");
@@ -92,9 +93,9 @@ final class FrameCodec {
     try {
       PeerFrame frame =
           switch (body.get(body.position())) {
-            case PING -> ping(body);
+            case PING -> readPing(body);
             case PONG -> new PeerFrame.Pong(body.position(body.position() + 1).getLong());
-            default -> new PeerFrame.Carry(messages.apply(body));
+            default -> new PeerFrame.Data(messageDecoder.apply(body));
           };
       if (body.hasRemaining()) {
         throw new ProtocolException(body.remaining() + " bytes too many in a frame");
@@ -105,7 +106,7 @@ final class FrameCodec {
     }
   }
 
-  private static PeerFrame ping(ByteBuffer body) {
+  private static PeerFrame readPing(ByteBuffer body) {
     long token = body.position(body.position() + 1).getLong();
     int paddingBytes = body.remaining();
     while (body.hasRemaining()) {
@@ -124,16 +125,16 @@ final class FrameCodec {
      */
     record Ping(long token, int paddingBytes) implements PeerFrame {}
 
-    /** Echoes a ping's token, or reports with {@link #MORE} that data is arriving. */
+    /** Echoes a ping's token, or reports with {@link #STILL_READING} that data is arriving. */
     record Pong(long token) implements PeerFrame {
 
       /**
        * The token that means that the acceptor is still reading. A long message can delay pings
        * considerably.
        */
-      static final long MORE = 0;
+      static final long STILL_READING = 0;
     }
 
-    record Carry(Message message) implements PeerFrame {}
+    record Data(Message message) implements PeerFrame {}
   }
 }

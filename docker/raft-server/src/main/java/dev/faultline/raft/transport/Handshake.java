@@ -38,9 +38,9 @@ final class Handshake {
     }
 
     /** Reads a hello, or returns null without consuming anything if it is incomplete. */
-    static @Nullable Hello read(ByteBuf arrived) throws ProtocolException {
-      return readWhole(
-          arrived,
+    static @Nullable Hello read(ByteBuf buffer) throws ProtocolException {
+      return readIfComplete(
+          buffer,
           in -> {
             byte version = readVersion(in);
             byte purpose = in.readByte();
@@ -52,7 +52,7 @@ final class Handshake {
     }
   }
 
-  static void writeAnswer(ByteBuf out, String refusal) {
+  static void writeResponse(ByteBuf out, String refusal) {
     writeText(out.writeInt(MAGIC).writeByte(VERSION), refusal);
   }
 
@@ -60,10 +60,10 @@ final class Handshake {
    * Reads the acceptor's response, and returns false without consuming anything if it is
    * incomplete. A rejection causes an exception.
    */
-  static boolean readWelcome(ByteBuf arrived) throws ProtocolException {
-    Boolean welcome =
-        readWhole(
-            arrived,
+  static boolean readResponse(ByteBuf buffer) throws ProtocolException {
+    Boolean accepted =
+        readIfComplete(
+            buffer,
             in -> {
               byte version = readVersion(in);
               String refusal = readText(in);
@@ -76,20 +76,20 @@ final class Handshake {
               }
               return true;
             });
-    return welcome != null;
+    return accepted != null;
   }
 
-  private interface Reading<T> {
+  private interface Decoder<T> {
     T from(ByteBuf in) throws ProtocolException;
   }
 
-  private static <T> @Nullable T readWhole(ByteBuf arrived, Reading<T> reading)
+  private static <T> @Nullable T readIfComplete(ByteBuf buffer, Decoder<T> decoder)
       throws ProtocolException {
-    int start = arrived.readerIndex();
+    int start = buffer.readerIndex();
     try {
-      return reading.from(arrived);
+      return decoder.from(buffer);
     } catch (IndexOutOfBoundsException e) {
-      arrived.readerIndex(start);
+      buffer.readerIndex(start);
       return null;
     }
   }

@@ -52,11 +52,11 @@ final class PeerAcceptor {
   PeerAcceptor(
       TransportConfig config,
       EventLoop loop,
-      Function<ByteBuffer, Message> messages,
+      Function<ByteBuffer, Message> messageDecoder,
       BiConsumer<NodeId, Message> handler)
       throws IOException {
     connections = new DefaultChannelGroup(loop);
-    var warnings = new DiallerWarnings();
+    var warnings = new ConnectionWarnings();
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loop, loop)
@@ -82,31 +82,31 @@ final class PeerAcceptor {
                       connection
                           .pipeline()
                           .addLast(new TlsCheck(warnings))
-                          .addLast(new SslHandler(config.tls().acceptingEngine()));
+                          .addLast(new SslHandler(config.tls().serverEngine()));
                     }
                     connection
                         .pipeline()
                         .addLast(new ReadTimeoutHandler(IDLE_SECONDS, TimeUnit.SECONDS))
-                        .addLast(new AcceptedConnection(config, messages, handler, warnings));
+                        .addLast(new AcceptedConnection(config, messageDecoder, handler, warnings));
                   }
                 })
             .bind(config.listen())
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
-      throw explained(bound.cause(), config.listen());
+      throw bindFailure(bound.cause(), config.listen());
     }
     server = bound.channel();
   }
 
-  private static IOException explained(Throwable cause, InetSocketAddress listen) {
+  private static IOException bindFailure(Throwable cause, InetSocketAddress listen) {
     if (!(cause instanceof BindException)) {
       return new IOException(cause);
     }
     String address = listen.getHostString() + ":" + listen.getPort();
-    var named =
+    var failure =
         new BindException("cannot listen for peers on " + address + ": " + cause.getMessage());
-    named.initCause(cause);
-    return named;
+    failure.initCause(cause);
+    return failure;
   }
 
   InetSocketAddress localAddress() {
@@ -128,14 +128,14 @@ final class PeerAcceptor {
 
     private enum State {
       NEW,
-      WELCOME,
+      ACCEPTED,
       REFUSED
     }
 
     private final TransportConfig config;
-    private final Function<ByteBuffer, Message> messages;
+    private final Function<ByteBuffer, Message> messageDecoder;
     private final BiConsumer<NodeId, Message> handler;
-    private final DiallerWarnings warnings;
+    private final ConnectionWarnings warnings;
     private final long pingNanos;
     private State state = State.NEW;
 
@@ -147,28 +147,28 @@ final class PeerAcceptor {
 
     AcceptedConnection(
         TransportConfig config,
-        Function<ByteBuffer, Message> messages,
+        Function<ByteBuffer, Message> messageDecoder,
         BiConsumer<NodeId, Message> handler,
-        DiallerWarnings warnings) {
+        ConnectionWarnings warnings) {
       this.config = config;
-      this.messages = messages;
+      this.messageDecoder = messageDecoder;
       this.handler = handler;
       this.warnings = warnings;
-      this.pingNanos = config.timing().ping().toNanos();
+      this.pingNanos = config.timing().pingInterval().toNanos();
     }
 
     /** Reports to the peer that its data is arriving, even if a frame takes long to complete. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
-      if (state == State.WELCOME
+      if (state == State.ACCEPTED
           && from != null
           && System.nanoTime() - lastResponseNanos > pingNanos) {
-        answer(context, PeerFrame.Pong.MORE);
+        sendPong(context, PeerFrame.Pong.STILL_READING);
       }
       super.channelReadComplete(context);
     }
 
-    private void answer(ChannelHandlerContext context, long token) {
+    private void sendPong(ChannelHandlerContext context, long token) {
       lastResponseNanos = System.nanoTime();
       ByteBuf pong = FrameCodec.encode(context.alloc(), new PeerFrame.Pong(token));
       var unused = context.writeAndFlush(pong, context.voidPromise());
@@ -178,8 +178,8 @@ final class PeerAcceptor {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
       try {
         switch (state) {
-          case NEW -> greet(context, hello(in));
-          case WELCOME -> take(context, FrameCodec.read(in, messages));
+          case NEW -> handleHello(context, readHello(in));
+          case ACCEPTED -> handleFrame(context, FrameCodec.read(in, messageDecoder));
           case REFUSED -> in.skipBytes(in.readableBytes());
         }
       } catch (ProtocolException e) {
@@ -193,29 +193,29 @@ final class PeerAcceptor {
       }
     }
 
-    private static Handshake.@Nullable Hello hello(ByteBuf in) throws ProtocolException {
+    private static Handshake.@Nullable Hello readHello(ByteBuf in) throws ProtocolException {
       if (in.getByte(in.readerIndex()) == TlsCheck.HANDSHAKE) {
         throw new ProtocolException("it speaks TLS, and this node does not");
       }
       return Handshake.Hello.read(in);
     }
 
-    private void greet(ChannelHandlerContext context, Handshake.@Nullable Hello dialler) {
-      if (dialler == null) {
+    private void handleHello(ChannelHandlerContext context, Handshake.@Nullable Hello hello) {
+      if (hello == null) {
         return; // The hello is incomplete.
       }
-      String refusal = refusal(dialler);
-      state = refusal.isEmpty() ? State.WELCOME : State.REFUSED;
-      from = dialler.purpose() == Handshake.PROBE ? null : dialler.from();
-      ByteBuf answer = context.alloc().ioBuffer();
-      Handshake.writeAnswer(answer, refusal);
+      String refusal = refusalReason(hello);
+      state = refusal.isEmpty() ? State.ACCEPTED : State.REFUSED;
+      from = hello.purpose() == Handshake.PROBE ? null : hello.from();
+      ByteBuf response = context.alloc().ioBuffer();
+      Handshake.writeResponse(response, refusal);
       lastResponseNanos = System.nanoTime();
       if (refusal.isEmpty()) {
-        warnIfMembersDiffer(context, dialler);
-        var unused = context.writeAndFlush(answer, context.voidPromise());
+        warnIfMembersDiffer(context, hello);
+        var unused = context.writeAndFlush(response, context.voidPromise());
       } else {
         warnings.warn(context.channel().remoteAddress(), "refused: " + refusal);
-        context.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+        context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
       }
     }
 
@@ -223,40 +223,40 @@ final class PeerAcceptor {
      * Warns if the peer is configured with different members. That is allowed because the
      * membership may change, but nodes that use different memberships compute different majorities.
      */
-    private void warnIfMembersDiffer(ChannelHandlerContext context, Handshake.Hello dialler) {
-      if (from != null && dialler.clusterId() != config.cluster().membership()) {
+    private void warnIfMembersDiffer(ChannelHandlerContext context, Handshake.Hello hello) {
+      if (from != null && hello.clusterId() != config.cluster().membership()) {
         warnings.warn(
             context.channel().remoteAddress(), from + " was told other members than this node");
       }
     }
 
-    private String refusal(Handshake.Hello dialler) {
-      if (dialler.version() != Handshake.VERSION) {
-        return "version %d is spoken here, not %d".formatted(Handshake.VERSION, dialler.version());
+    private String refusalReason(Handshake.Hello hello) {
+      if (hello.version() != Handshake.VERSION) {
+        return "version %d is spoken here, not %d".formatted(Handshake.VERSION, hello.version());
       }
-      if (dialler.to() != null && !dialler.to().equals(config.self())) {
-        return "this is node %s, not %s".formatted(config.self(), dialler.to());
+      if (hello.to() != null && !hello.to().equals(config.self())) {
+        return "this is node %s, not %s".formatted(config.self(), hello.to());
       }
-      if (dialler.purpose() == Handshake.PROBE) {
+      if (hello.purpose() == Handshake.PROBE) {
         return "";
       }
-      if (!config.cluster().contains(dialler.clusterId())) {
+      if (!config.cluster().contains(hello.clusterId())) {
         return "this is cluster %x, not %x"
-            .formatted(config.cluster().membership(), dialler.clusterId());
+            .formatted(config.cluster().membership(), hello.clusterId());
       }
-      NodeId peer = dialler.from();
+      NodeId peer = hello.from();
       return peer != null && config.peers().containsKey(peer)
           ? ""
           : "node %s is no peer of %s".formatted(peer, config.self());
     }
 
-    private void take(ChannelHandlerContext context, @Nullable PeerFrame frame)
+    private void handleFrame(ChannelHandlerContext context, @Nullable PeerFrame frame)
         throws ProtocolException {
       switch (frame) {
         case null -> {} // The frame is incomplete.
-        case PeerFrame.Ping(long token, int unused) -> answer(context, token);
+        case PeerFrame.Ping(long token, int unused) -> sendPong(context, token);
         case PeerFrame.Pong unused -> throw new ProtocolException("a dialler sends pongs");
-        case PeerFrame.Carry(var message) -> {
+        case PeerFrame.Data(var message) -> {
           if (from == null) {
             throw new ProtocolException("a probe sends messages");
           }
@@ -267,12 +267,12 @@ final class PeerAcceptor {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      String tlsTrouble = TlsTrouble.describe(cause);
-      if (tlsTrouble != null) {
-        warnings.warn(context.channel().remoteAddress(), "refused: " + tlsTrouble);
+      String tlsError = TlsErrors.describe(cause);
+      if (tlsError != null) {
+        warnings.warn(context.channel().remoteAddress(), "refused: " + tlsError);
       } else if (cause instanceof IOException
           || cause instanceof ReadTimeoutException
-          || TlsTrouble.isPeerTimeout(cause)) {
+          || TlsErrors.isPeerTimeout(cause)) {
         log.debug("lost {}", context.channel().remoteAddress(), cause);
       } else {
         // The peer reconnects. Its messages are lost, which the protocol tolerates.
@@ -283,9 +283,9 @@ final class PeerAcceptor {
   }
 
   /** Logs each distinct warning about incoming connections once, however often they are retried. */
-  static final class DiallerWarnings {
+  static final class ConnectionWarnings {
 
-    private static final Logger log = LoggerFactory.getLogger(DiallerWarnings.class);
+    private static final Logger log = LoggerFactory.getLogger(ConnectionWarnings.class);
 
     /**
      * Limits the number of distinct warnings, which is otherwise unbounded because they quote
@@ -295,9 +295,9 @@ final class PeerAcceptor {
 
     private final Set<String> logged = new HashSet<>();
 
-    void warn(SocketAddress dialler, String warning) {
+    void warn(SocketAddress remoteAddress, String warning) {
       if (logged.size() < MAX_WARNINGS && logged.add(warning)) {
-        log.warn("{}: {}", dialler, warning);
+        log.warn("{}: {}", remoteAddress, warning);
       }
     }
   }
@@ -311,9 +311,9 @@ final class PeerAcceptor {
     /** The content type of a TLS handshake record (RFC 8446, section 5.1). */
     static final byte HANDSHAKE = 22;
 
-    private final DiallerWarnings warnings;
+    private final ConnectionWarnings warnings;
 
-    TlsCheck(DiallerWarnings warnings) {
+    TlsCheck(ConnectionWarnings warnings) {
       this.warnings = warnings;
     }
 

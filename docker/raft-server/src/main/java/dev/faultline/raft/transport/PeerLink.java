@@ -7,7 +7,7 @@ import dev.faultline.raft.metrics.Histogram;
 import dev.faultline.raft.metrics.Metrics.Counter;
 import dev.faultline.raft.tls.Tls;
 import dev.faultline.raft.transport.FrameCodec.PeerFrame;
-import dev.faultline.raft.transport.TransportConfig.ClusterNumbers;
+import dev.faultline.raft.transport.TransportConfig.ClusterIds;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -50,7 +50,7 @@ final class PeerLink {
    * The long retry delay after a rejection. Misconfigurations and bugs do not fix themselves, and
    * attempts are logged.
    */
-  private static final Duration REFUSED_PAUSE = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY_AFTER_REFUSAL = Duration.ofSeconds(2);
 
   private final TransportConfig config;
   private final NodeId peer;
@@ -59,17 +59,17 @@ final class PeerLink {
   private final PeerQueue queue;
   private final List<Message> batch = new ArrayList<>();
   private final Runnable flush = this::flush;
-  private @Nullable Channel dialled;
+  private @Nullable Channel latestChannel;
   private @Nullable Channel connection;
 
-  /** The cluster ID to send in the handshake. See {@link ClusterNumbers}. */
-  private long clusterNumber;
+  /** The cluster ID to send in the handshake. See {@link ClusterIds}. */
+  private long clusterId;
 
-  private boolean flushDue;
+  private boolean flushScheduled;
   private boolean closed;
 
   /** The reasons already logged during the current outage. Empty while the link works. */
-  private final Set<String> outage = new HashSet<>();
+  private final Set<String> loggedReasons = new HashSet<>();
 
   PeerLink(
       TransportConfig config, NodeId peer, EventLoop loop, Histogram roundTrips, Counter dropped) {
@@ -77,9 +77,9 @@ final class PeerLink {
     this.peer = peer;
     this.loop = loop;
     this.roundTrips = roundTrips;
-    this.clusterNumber = config.cluster().membership();
+    this.clusterId = config.cluster().membership();
     this.queue =
-        new PeerQueue(QUEUE_BYTES, config.timing().messageAge().toNanos(), dropped::increment);
+        new PeerQueue(QUEUE_BYTES, config.timing().maxMessageAge().toNanos(), dropped::increment);
   }
 
   void start() {
@@ -109,7 +109,7 @@ final class PeerLink {
       return;
     }
     if (address.isUnresolved()) {
-      ended("unknown host " + address.getHostString(), false);
+      onDisconnected("unknown host " + address.getHostString(), false);
       return;
     }
     ChannelFuture attempt =
@@ -121,7 +121,7 @@ final class PeerLink {
             .option(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES)
             .option(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                Math.toIntExact(config.timing().connect().toMillis()))
+                Math.toIntExact(config.timing().connectTimeout().toMillis()))
             .option(
                 ChannelOption.WRITE_BUFFER_WATER_MARK,
                 new WriteBufferWaterMark(BATCH_BYTES / 2, BATCH_BYTES))
@@ -135,30 +135,30 @@ final class PeerLink {
                           .pipeline()
                           .addLast(
                               new SslHandler(
-                                  tls.diallingEngine(address.getHostString(), address.getPort())));
+                                  tls.clientEngine(address.getHostString(), address.getPort())));
                     }
                     channel
                         .pipeline()
-                        .addLast(new DialledConnection(config, peer, clusterNumber, PeerLink.this));
+                        .addLast(new OutboundConnection(config, peer, clusterId, PeerLink.this));
                   }
                 })
             .connect(address);
-    dialled = attempt.channel();
+    latestChannel = attempt.channel();
     attempt.addListener(unused -> {
       if (!attempt.isSuccess()) {
-        ended(String.valueOf(attempt.cause().getMessage()), false);
+        onDisconnected(String.valueOf(attempt.cause().getMessage()), false);
       }
     });
   }
 
-  void welcomed(Channel channel) {
+  void onConnected(Channel channel) {
     log.info("connected to {} at {}", peer, channel.remoteAddress());
-    outage.clear();
+    loggedReasons.clear();
     connection = channel;
     flush();
   }
 
-  void answered(long roundTripNanos) {
+  void onPong(long roundTripNanos) {
     roundTrips.record(roundTripNanos);
   }
 
@@ -166,66 +166,66 @@ final class PeerLink {
    * Handles a closed connection or a failed attempt. {@code refused} is true if the handshake was
    * rejected.
    */
-  void ended(String why, boolean refused) {
-    boolean worked = connection != null;
+  void onDisconnected(String reason, boolean refused) {
+    boolean wasConnected = connection != null;
     connection = null;
-    if (closed || (worked && !config.policy().keeps(Rule.RECONNECT))) {
+    if (closed || (wasConnected && !config.policy().keeps(Rule.RECONNECT))) {
       return;
     }
-    ClusterNumbers cluster = config.cluster();
-    if (refused && clusterNumber == cluster.membership()) {
-      clusterNumber = cluster.cluster();
-      redialAfter(config.timing().retry());
+    ClusterIds cluster = config.cluster();
+    if (refused && clusterId == cluster.membership()) {
+      clusterId = cluster.cluster();
+      redialAfter(config.timing().retryDelay());
       return;
     }
-    if (outage.add(why)) {
+    if (loggedReasons.add(reason)) {
       // Log each reason once, not for every attempt.
-      log.info("no connection to {} at {}: {}", peer, config.peers().get(peer), why);
+      log.info("no connection to {} at {}: {}", peer, config.peers().get(peer), reason);
     }
     if (refused) {
-      clusterNumber = cluster.membership();
+      clusterId = cluster.membership();
     }
-    redialAfter(refused ? REFUSED_PAUSE : config.timing().retry());
+    redialAfter(refused ? RETRY_DELAY_AFTER_REFUSAL : config.timing().retryDelay());
   }
 
-  private void redialAfter(Duration pause) {
-    var unused = loop.schedule(this::start, pause.toNanos(), TimeUnit.NANOSECONDS);
+  private void redialAfter(Duration delay) {
+    var unused = loop.schedule(this::start, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   void send(Message message) {
     queue.put(message, System.nanoTime());
-    if (!flushDue && connection != null) {
-      flushDue = true; // Messages queued before the flush runs share its write.
+    if (!flushScheduled && connection != null) {
+      flushScheduled = true; // Messages queued before the flush runs share its write.
       loop.execute(flush);
     }
   }
 
   void flush() {
-    flushDue = false;
-    Channel to = connection;
-    if (to == null) {
+    flushScheduled = false;
+    Channel channel = connection;
+    if (channel == null) {
       return;
     }
     boolean written = false;
-    while (to.isWritable()) {
-      int sizeBytes = queue.take(batch, BATCH_BYTES, System.nanoTime());
+    while (channel.isWritable()) {
+      int sizeBytes = queue.drainTo(batch, BATCH_BYTES, System.nanoTime());
       if (sizeBytes == 0) {
         break;
       }
-      write(to, sizeBytes);
+      write(channel, sizeBytes);
       written = true;
     }
     if (written) {
-      to.flush();
+      channel.flush();
     }
   }
 
-  private void write(Channel to, int sizeBytes) {
-    ByteBuf buffer = to.alloc().ioBuffer(sizeBytes, sizeBytes);
+  private void write(Channel channel, int sizeBytes) {
+    ByteBuf buffer = channel.alloc().ioBuffer(sizeBytes, sizeBytes);
     try {
       ByteBuffer frames = buffer.internalNioBuffer(0, sizeBytes);
       for (Message message : batch) {
-        FrameCodec.write(frames, new PeerFrame.Carry(message));
+        FrameCodec.write(frames, new PeerFrame.Data(message));
       }
     } catch (RuntimeException | Error e) {
       // Serialization failed or memory ran out. The messages are lost, which the protocol
@@ -236,27 +236,29 @@ final class PeerLink {
     } finally {
       batch.clear();
     }
-    var unused = to.write(buffer.writerIndex(sizeBytes), to.voidPromise());
+    var unused = channel.write(buffer.writerIndex(sizeBytes), channel.voidPromise());
   }
 
   void close() {
     closed = true;
-    if (dialled != null) {
-      var unused = dialled.close();
+    if (latestChannel != null) {
+      var unused = latestChannel.close();
     }
   }
 
   /** Resolves a peer's host name, whose address may change between attempts. Stateless. */
   static final class NameLookup {
 
-    private static final String THIS_MACHINE = "localhost";
+    private static final String LOCALHOST = "localhost";
 
     private NameLookup() {}
 
     static boolean isNeeded(InetSocketAddress address) {
       String host = address.getHostString();
-      boolean known = !address.isUnresolved() && host.equals(THIS_MACHINE);
-      return !known && !NetUtil.isValidIpV4Address(host) && !NetUtil.isValidIpV6Address(host);
+      boolean isResolvedLocalhost = !address.isUnresolved() && host.equals(LOCALHOST);
+      return !isResolvedLocalhost
+          && !NetUtil.isValidIpV4Address(host)
+          && !NetUtil.isValidIpV6Address(host);
     }
 
     static InetSocketAddress lookUp(InetSocketAddress address) {

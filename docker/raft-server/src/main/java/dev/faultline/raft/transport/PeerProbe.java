@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerProbe {
 
   /** An upper bound on the size of a response. */
-  private static final int ANSWER_BYTES = 512;
+  private static final int MAX_RESPONSE_BYTES = 512;
 
   private PeerProbe() {}
 
@@ -51,7 +51,7 @@ public final class PeerProbe {
         return roundTrip(connection, deadlineNanos, paddingBytes);
       }
       connection.setSoTimeout(remainingMillis(deadlineNanos));
-      try (TlsConnection secured = TlsConnection.over(connection, tls)) {
+      try (TlsConnection secured = TlsConnection.handshake(connection, tls)) {
         return Math.max(
             secured.handshakeNanos(), roundTrip(secured.socket(), deadlineNanos, paddingBytes));
       }
@@ -72,16 +72,16 @@ public final class PeerProbe {
     FrameCodec.write(frame, ping);
     bytes.writeBytes(frame.flip());
     bytes.readBytes(connection.getOutputStream(), bytes.readableBytes());
-    while (!Handshake.readWelcome(bytes)) {
+    while (!Handshake.readResponse(bytes)) {
       receive(connection, deadlineNanos, bytes);
     }
-    PeerFrame answer = FrameCodec.read(bytes, FrameCodec.NO_MESSAGES);
-    while (answer == null) {
+    PeerFrame response = FrameCodec.read(bytes, FrameCodec.NO_MESSAGES);
+    while (response == null) {
       receive(connection, deadlineNanos, bytes);
-      answer = FrameCodec.read(bytes, FrameCodec.NO_MESSAGES);
+      response = FrameCodec.read(bytes, FrameCodec.NO_MESSAGES);
     }
     long receivedNanos = System.nanoTime();
-    if (!answer.equals(new PeerFrame.Pong(sentNanos))) {
+    if (!response.equals(new PeerFrame.Pong(sentNanos))) {
       throw new ProtocolException("the ping was not answered");
     }
     return receivedNanos - sentNanos;
@@ -94,7 +94,7 @@ public final class PeerProbe {
   private static void receive(Socket connection, long deadlineNanos, ByteBuf bytes)
       throws IOException {
     connection.setSoTimeout(remainingMillis(deadlineNanos));
-    if (bytes.writeBytes(connection.getInputStream(), ANSWER_BYTES) < 0) {
+    if (bytes.writeBytes(connection.getInputStream(), MAX_RESPONSE_BYTES) < 0) {
       throw new IOException("the connection was closed before the ping was answered");
     }
   }

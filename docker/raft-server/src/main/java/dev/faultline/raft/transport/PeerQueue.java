@@ -12,15 +12,15 @@ import java.util.List;
  */
 final class PeerQueue {
 
-  private static final int SMALL_BYTES = 4 << 10;
+  private static final int SMALL_MESSAGE_BYTES = 4 << 10;
 
-  private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private final Deque<QueuedMessage> queue = new ArrayDeque<>();
   private final long limitBytes;
   private final long maxAgeNanos;
   private final Runnable onDrop;
   private long bytes;
 
-  private record Waiting(Message message, int sizeBytes, long sinceNanos) {}
+  private record QueuedMessage(Message message, int sizeBytes, long enqueuedNanos) {}
 
   PeerQueue(long limitBytes, long maxAgeNanos, Runnable onDrop) {
     this.limitBytes = limitBytes;
@@ -29,14 +29,14 @@ final class PeerQueue {
   }
 
   void put(Message message, long nowNanos) {
-    int sizeBytes = FrameCodec.sizeBytes(new PeerFrame.Carry(message));
-    long limit = sizeBytes <= SMALL_BYTES ? limitBytes + limitBytes / 4 : limitBytes;
-    dropOld(nowNanos);
+    int sizeBytes = FrameCodec.sizeBytes(new PeerFrame.Data(message));
+    long limit = sizeBytes <= SMALL_MESSAGE_BYTES ? limitBytes + limitBytes / 4 : limitBytes;
+    dropExpired(nowNanos);
     if (bytes + sizeBytes > limit || sizeBytes > FrameCodec.MAX_BODY_BYTES) {
       onDrop.run();
       return;
     }
-    waiting.add(new Waiting(message, sizeBytes, nowNanos));
+    queue.add(new QueuedMessage(message, sizeBytes, nowNanos));
     bytes += sizeBytes;
   }
 
@@ -44,21 +44,22 @@ final class PeerQueue {
    * Moves up to {@code maxBytes} of messages to {@code out}, but at least one if any is queued.
    * Returns their size in bytes.
    */
-  int take(List<? super Message> out, long maxBytes, long nowNanos) {
-    dropOld(nowNanos);
-    int taken = 0;
-    while (!waiting.isEmpty() && (taken == 0 || taken + waiting.getFirst().sizeBytes <= maxBytes)) {
-      Waiting next = waiting.removeFirst();
-      taken += next.sizeBytes;
+  int drainTo(List<? super Message> out, long maxBytes, long nowNanos) {
+    dropExpired(nowNanos);
+    int drainedBytes = 0;
+    while (!queue.isEmpty()
+        && (drainedBytes == 0 || drainedBytes + queue.getFirst().sizeBytes <= maxBytes)) {
+      QueuedMessage next = queue.removeFirst();
+      drainedBytes += next.sizeBytes;
       out.add(next.message);
     }
-    bytes -= taken;
-    return taken;
+    bytes -= drainedBytes;
+    return drainedBytes;
   }
 
-  private void dropOld(long nowNanos) {
-    while (!waiting.isEmpty() && nowNanos - waiting.getFirst().sinceNanos > maxAgeNanos) {
-      bytes -= waiting.removeFirst().sizeBytes;
+  private void dropExpired(long nowNanos) {
+    while (!queue.isEmpty() && nowNanos - queue.getFirst().enqueuedNanos > maxAgeNanos) {
+      bytes -= queue.removeFirst().sizeBytes;
       onDrop.run();
     }
   }

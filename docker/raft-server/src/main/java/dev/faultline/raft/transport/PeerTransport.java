@@ -31,21 +31,21 @@ public final class PeerTransport implements AutoCloseable {
   private final EventLoop loop;
   private final PeerAcceptor acceptor;
   private final Map<NodeId, PeerLink> links = new LinkedHashMap<>();
-  private final Set<NodeId> unknown = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> loggedUnknownPeers = ConcurrentHashMap.newKeySet();
 
   /**
    * Binds the listening socket. No connections are accepted or opened until {@link #start}. {@code
-   * messages} decodes incoming messages.
+   * messageDecoder} decodes incoming messages.
    */
   public PeerTransport(
       TransportConfig config,
       EventLoop loop,
       Metrics metrics,
-      Function<ByteBuffer, Message> messages,
+      Function<ByteBuffer, Message> messageDecoder,
       BiConsumer<NodeId, Message> handler)
       throws IOException {
     this.loop = loop;
-    this.acceptor = new PeerAcceptor(config, loop, messages, handler);
+    this.acceptor = new PeerAcceptor(config, loop, messageDecoder, handler);
     for (NodeId peer : config.peers().keySet()) {
       var roundTrips =
           metrics.histogram(
@@ -79,7 +79,7 @@ public final class PeerTransport implements AutoCloseable {
   public void send(NodeId to, Message message) {
     PeerLink link = links.get(to);
     if (link == null) {
-      if (unknown.add(to)) {
+      if (loggedUnknownPeers.add(to)) {
         log.warn("{} is a member; name it with --later-members here, too", to);
       }
       return;

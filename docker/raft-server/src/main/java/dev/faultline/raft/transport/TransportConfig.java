@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TransportConfig(
     NodeId self,
-    ClusterNumbers cluster,
+    ClusterIds cluster,
     InetSocketAddress listen,
     Map<NodeId, InetSocketAddress> peers,
     @Nullable Tls tls,
@@ -35,15 +35,19 @@ public record TransportConfig(
   /**
    * The intervals and timeouts of a link.
    *
-   * @param silence how long a connection may go without a response before it is closed
-   * @param connect the connect timeout; short, because only a new attempt quickly detects that
-   *     packets are no longer dropped
-   * @param messageAge how long a message may wait in the queue before it is dropped
+   * @param idleTimeout how long a connection may go without a response before it is closed
+   * @param connectTimeout the connect timeout; short, because only a new attempt quickly detects
+   *     that packets are no longer dropped
+   * @param maxMessageAge how long a message may wait in the queue before it is dropped
    */
   public record Timing(
-      Duration ping, Duration silence, Duration connect, Duration retry, Duration messageAge) {
+      Duration pingInterval,
+      Duration idleTimeout,
+      Duration connectTimeout,
+      Duration retryDelay,
+      Duration maxMessageAge) {
 
-    public static final Timing STANDARD =
+    public static final Timing DEFAULT =
         new Timing(
             Duration.ofMillis(100),
             Duration.ofSeconds(2),
@@ -59,10 +63,10 @@ public record TransportConfig(
    * members and is the only ID that nodes of the first version know. If that is rejected, it sends
    * {@code cluster}, which does not change when nodes join or leave.
    */
-  public record ClusterNumbers(long cluster, long membership) {
+  public record ClusterIds(long cluster, long membership) {
 
-    boolean contains(long number) {
-      return number == cluster || number == membership;
+    boolean contains(long id) {
+      return id == cluster || id == membership;
     }
   }
 }

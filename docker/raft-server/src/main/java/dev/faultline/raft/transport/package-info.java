@@ -20,9 +20,9 @@
  *
  * The version in the handshake determines the format of everything that follows. An acceptor that
  * does not support it rejects the connection with a message that the dialer logs. The handshake
- * also identifies the cluster ({@link dev.faultline.raft.transport.TransportConfig.ClusterNumbers})
- * and the node that the dialer expects to reach, so that misconfigured addresses are detected
- * before they do harm.
+ * also identifies the cluster ({@link dev.faultline.raft.transport.TransportConfig.ClusterIds}) and
+ * the node that the dialer expects to reach, so that misconfigured addresses are detected before
+ * they do harm.
  *
  * <p>Frames carry a CRC32C in addition to TCP's checksum, which has only 16 bits. Moreover, this
  * transport is designed to run through proxies that stall, cut and drop data in mid-stream, and

@@ -36,8 +36,8 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
   private long applied;
 
   FixedLeader(NodeId self, Configuration members, BootState boot, long nowNanos) {
-    super(self, members, ProtocolConfig.standard(), NodePolicy.SOUND, boot, true);
-    begin(nowNanos, 0);
+    super(self, members, ProtocolConfig.defaults(), NodePolicy.SOUND, boot, true);
+    beginStep(nowNanos, 0);
     leader = members.voters().first();
     changeRole(isLeader() ? Role.LEADER : Role.FOLLOWER, leader);
     log = new ArrayList<>(boot.log());
@@ -47,7 +47,7 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
 
   @Override
   public List<Effect> step(List<Input> inputs, long now, long entropy) {
-    begin(now, entropy);
+    beginStep(now, entropy);
     for (Input input : inputs) {
       switch (input) {
         case Input.Tick() -> tick();
@@ -62,8 +62,8 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
         case Input.TransferLeadership unused -> {}
       }
     }
-    proposals().route(this);
-    reads().route(this);
+    proposals().sendPending(this);
+    reads().sendPending(this);
     if (handedToDisk < log.size()) {
       List<Entry> unwritten = log.subList((int) handedToDisk, log.size());
       handedToDisk = log.size();
@@ -99,7 +99,7 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
       }
       case PROPOSAL -> append(note.entries().getFirst().payload());
       case READ -> send(from, Kind.READ_INDEX, note.token(), durable, List.of());
-      case READ_INDEX -> reads().indexKnown(note.token(), note.index());
+      case READ_INDEX -> reads().onReadIndex(note.token(), note.index());
     }
   }
 
@@ -118,11 +118,11 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
     while (applied < decided()) {
       Entry entry = log.get((int) applied++);
       if (entry.payload() instanceof Payload.Command(ProposalId id, var unused)) {
-        emit(new Effect.Apply(entry, sessions.isDuplicate(id)));
-        proposals().applied(id);
+        emit(new Effect.Apply(entry, sessions.recordAndCheckDuplicate(id)));
+        proposals().onApplied(id);
       }
     }
-    reads().applied(applied);
+    reads().onApplied(applied);
   }
 
   private long append(Payload payload) {
@@ -148,7 +148,7 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
   @Override
   public void requestReadIndex(NodeId to, long token) {
     if (isLeader()) {
-      reads().indexKnown(token, durable);
+      reads().onReadIndex(token, durable);
     } else {
       send(to, Kind.READ, token, 0, List.of());
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.raft.consensus.Configuration.Member;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.Entry.Payload;
 import dev.faultline.raft.consensus.Entry.ProposalId;
 import dev.faultline.raft.consensus.MemberChange.Action;
@@ -21,45 +21,46 @@ class MemberChangeTest {
   private static final Configuration ONE = new Configuration(List.of(N1));
   private static final MemberChange ADD =
       new MemberChange(
-          Action.ADD, new Member(N2, 0, Standing.LEARNER, List.of("http://n2:1", "http://ü:2")));
+          Action.ADD, new Member(N2, 0, MemberType.LEARNER, List.of("http://n2:1", "http://ü:2")));
 
   private static Entry entry(long index, MemberChange change) {
     return new Entry(index, 1, new Payload.Command(new ProposalId(N1, 1, 1, 1), change.toBytes()));
   }
 
   private static Configuration brought(long index, MemberChange change) {
-    return Objects.requireNonNull(MemberChange.broughtBy(entry(index, change)));
+    return Objects.requireNonNull(MemberChange.configurationOf(entry(index, change)));
   }
 
   @Test
   void isReadAsItWasWritten() {
     for (MemberChange change : List.of(ADD, ADD.refused(Refusal.UNHEALTHY), ADD.accepted(ONE, 7))) {
-      assertThat(MemberChange.isIn(change.toBytes())).isTrue();
+      assertThat(MemberChange.isMemberChange(change.toBytes())).isTrue();
       assertThat(MemberChange.read(change.toBytes())).isEqualTo(change);
     }
   }
 
   @Test
   void isNoOtherCommand() {
-    assertThat(MemberChange.isIn(new byte[0])).isFalse();
-    assertThat(MemberChange.isIn(new byte[] {1, 2})).isFalse();
-    assertThat(MemberChange.isIn("text".getBytes(java.nio.charset.StandardCharsets.UTF_8)))
+    assertThat(MemberChange.isMemberChange(new byte[0])).isFalse();
+    assertThat(MemberChange.isMemberChange(new byte[] {1, 2})).isFalse();
+    assertThat(
+            MemberChange.isMemberChange("text".getBytes(java.nio.charset.StandardCharsets.UTF_8)))
         .isFalse();
   }
 
   @Test
   void bringsMembersOnceItIsAccepted() {
-    assertThat(MemberChange.broughtBy(entry(7, ADD))).isNull();
-    assertThat(MemberChange.broughtBy(entry(7, ADD.refused(Refusal.EXISTS)))).isNull();
+    assertThat(MemberChange.configurationOf(entry(7, ADD))).isNull();
+    assertThat(MemberChange.configurationOf(entry(7, ADD.refused(Refusal.EXISTS)))).isNull();
     Configuration two = brought(7, ADD.accepted(ONE, 7));
     assertThat(two.index()).isEqualTo(7);
     assertThat(two.voters()).containsExactly(N1);
     assertThat(two.member(N2))
-        .isEqualTo(new Member(N2, 7, Standing.LEARNER, ADD.member().peerUrls()));
+        .isEqualTo(new Member(N2, 7, MemberType.LEARNER, ADD.member().peerUrls()));
     MemberChange promotion = new MemberChange(Action.PROMOTE, N2, 7).accepted(two, 8);
     assertThat(brought(8, promotion).voters()).containsExactly(N1, N2);
     MemberChange removal = new MemberChange(Action.REMOVE, N1, 0).accepted(two, 8);
-    assertThat(removal.outcome()).extracting(Member::node).containsExactly(N2);
+    assertThat(removal.newMembers()).extracting(Member::node).containsExactly(N2);
   }
 
   @Test

@@ -41,7 +41,8 @@ public final class Chaos {
 
   public Chaos(long seed, Supplier<NodePolicy> policy) {
     random = new SplittableRandom(seed);
-    ProtocolConfig config = LocalGroup.CONFIG.withRequests(pick(1, 20, 1 << 16), pick(1, 2, 16));
+    ProtocolConfig config =
+        LocalGroup.CONFIG.withReplicationLimits(pick(1, 20, 1 << 16), pick(1, 2, 16));
     group =
         LocalGroup.of(pick(3, 3, 5)).seed(random.nextLong()).config(config).policy(policy).start();
     ambushes = random.nextBoolean();

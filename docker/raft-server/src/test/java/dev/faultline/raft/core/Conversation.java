@@ -4,7 +4,7 @@ import dev.faultline.raft.consensus.BootState;
 import dev.faultline.raft.consensus.BootState.Snapshot;
 import dev.faultline.raft.consensus.Configuration;
 import dev.faultline.raft.consensus.Configuration.Member;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
 import dev.faultline.raft.consensus.Consensus.Effect;
 import dev.faultline.raft.consensus.Consensus.Input;
@@ -110,9 +110,10 @@ final class Conversation {
             .findFirst()
             .orElse(0);
     return switch (words[0]) {
-      case "add" -> new MemberChange(Action.ADD, new Member(node, 0, Standing.JOINING, List.of()));
+      case "add" ->
+          new MemberChange(Action.ADD, new Member(node, 0, MemberType.JOINING, List.of()));
       case "learner" ->
-          new MemberChange(Action.ADD, new Member(node, 0, Standing.LEARNER, List.of()));
+          new MemberChange(Action.ADD, new Member(node, 0, MemberType.LEARNER, List.of()));
       case "promote" -> new MemberChange(Action.PROMOTE, node, since);
       case "remove" -> new MemberChange(Action.REMOVE, node, since);
       case "lead" -> new MemberChange(Action.LEAD, node, since);
@@ -162,7 +163,7 @@ final class Conversation {
     Speaker(NodeId id) {
       this.id = id;
       if (!members.voters().contains(id)) {
-        lives = BootState.newcomer(0);
+        lives = BootState.joinerIncarnation(0);
       }
     }
 

@@ -58,7 +58,7 @@ final class CoreThroughput {
           new RaftCore(
               id,
               new Configuration(ids),
-              ProtocolConfig.standard(),
+              ProtocolConfig.defaults(),
               NodePolicy.SOUND,
               boot,
               0,

@@ -41,7 +41,7 @@ class DurabilityTest {
   void entriesAreDurableOnceTheirWriteCompletes() {
     long write = write(entries(1, 1, 1).toArray(Entry[]::new));
     assertThat(durability.durableIndex()).isZero();
-    durability.persisted(write);
+    durability.onPersisted(write);
     assertThat(durability.durableIndex()).isEqualTo(2);
   }
 
@@ -63,9 +63,9 @@ class DurabilityTest {
     durability.hardStateChanged();
     assertThat(durability.hardStateSequence()).isEqualTo(before + 1);
     long own = Objects.requireNonNull(durability.flush(STATE, log)).sequence();
-    durability.persisted(before);
+    durability.onPersisted(before);
     assertThat(durability.isHardStateDurable()).isFalse();
-    durability.persisted(own);
+    durability.onPersisted(own);
     assertThat(durability.isHardStateDurable()).isTrue();
   }
 
@@ -95,7 +95,7 @@ class DurabilityTest {
         } else if (done < issued) {
           done += 1 + random.nextLong(issued - done);
           disk.complete(done);
-          tracked.persisted(done);
+          tracked.onPersisted(done);
         }
         assertThat(tracked.durableIndex()).isLessThanOrEqualTo(disk.durableLog().size());
         if (tracked.durableIndex() > 0) {

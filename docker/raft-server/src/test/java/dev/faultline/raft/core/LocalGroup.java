@@ -41,8 +41,8 @@ public final class LocalGroup {
 
   /** Heartbeats every 10 ms, elections after 100 ms. */
   public static final ProtocolConfig CONFIG =
-      ProtocolConfig.every(Duration.ofMillis(10), Duration.ofMillis(100))
-          .withRequests(1 << 16, 16)
+      ProtocolConfig.of(Duration.ofMillis(10), Duration.ofMillis(100))
+          .withReplicationLimits(1 << 16, 16)
           .withRequestTimeout(Duration.ofMillis(700));
 
   private record Planned(long atNanos, long order, Runnable action) {}

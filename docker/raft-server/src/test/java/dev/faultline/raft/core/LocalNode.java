@@ -177,7 +177,7 @@ public final class LocalNode {
       crash();
     }
     insertDisk();
-    incarnation = BootState.newcomer(TimeUnit.NANOSECONDS.toMillis(group.nowNanos())) - 1;
+    incarnation = BootState.joinerIncarnation(TimeUnit.NANOSECONDS.toMillis(group.nowNanos())) - 1;
   }
 
   public void startAnew() {
@@ -215,7 +215,7 @@ public final class LocalNode {
             new Watched(core),
             boot,
             policy,
-            SnapshotConfig.STANDARD,
+            SnapshotConfig.DEFAULT,
             new Commands(),
             new World(),
             new NodeMetrics(new Metrics()));
@@ -275,7 +275,7 @@ public final class LocalNode {
 
   /** The node is told that it will end. */
   void transfer() {
-    step(new NodeEvent.Ending<>());
+    step(new NodeEvent.ShuttingDown<>());
   }
 
   public Read read() {
@@ -297,7 +297,7 @@ public final class LocalNode {
 
   /** A message arrives. */
   public void receive(NodeId from, RaftMessage message) {
-    step(new NodeEvent.Arrived<>(from, message));
+    step(new NodeEvent.MessageReceived<>(from, message));
   }
 
   private void step(NodeEvent<Integer> event) {
@@ -382,7 +382,7 @@ public final class LocalNode {
   /** Returns the members that count for this node. */
   public Configuration members() {
     return log.reversed().stream()
-        .map(MemberChange::broughtBy)
+        .map(MemberChange::configurationOf)
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(group.configuration());
@@ -395,7 +395,7 @@ public final class LocalNode {
     log.add(entry);
   }
 
-  private final class World implements Node.World {
+  private final class World implements Node.Io {
 
     @Override
     public void send(NodeId to, Message message) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.raft.consensus.BootState.Snapshot;
 import dev.faultline.raft.consensus.Configuration;
 import dev.faultline.raft.consensus.Configuration.Member;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.Consensus.Effect;
 import dev.faultline.raft.consensus.Consensus.Input;
 import dev.faultline.raft.consensus.Consensus.Role;
@@ -40,7 +40,7 @@ class MembershipTest {
 
   @Test
   void aLearnerHasNoPartInMajorities() {
-    carryOut(leader, add(4, Standing.LEARNER));
+    carryOut(leader, add(4, MemberType.LEARNER));
     group.node(4).startAnew();
     group.runUntil("n4 follows", () -> group.node(4).status().leader() != null, SOON);
     group.partition(leader, group.node(4));
@@ -56,7 +56,7 @@ class MembershipTest {
   /** It would wait for its own disk, and then for the news all the same. */
   @Test
   void aLearnerIsNotSentTheLeadersDurableIndex() {
-    carryOut(leader, add(4, Standing.LEARNER));
+    carryOut(leader, add(4, MemberType.LEARNER));
     group.node(4).startAnew();
     group.runUntil("n4 follows", () -> group.node(4).status().leader() != null, SOON);
     List<NodeId> told = new ArrayList<>();
@@ -136,7 +136,7 @@ class MembershipTest {
 
   @Test
   void changesThatWouldBreakTheClusterAreRefused() {
-    assertThat(refusal(leader, add(2, Standing.JOINING))).isEqualTo(Refusal.EXISTS);
+    assertThat(refusal(leader, add(2, MemberType.JOINING))).isEqualTo(Refusal.EXISTS);
     assertThat(refusal(leader, new MemberChange(Action.REMOVE, id(4), 0)))
         .isEqualTo(Refusal.NOT_FOUND);
     assertThat(refusal(leader, new MemberChange(Action.REMOVE, id(3), 7)))
@@ -145,7 +145,7 @@ class MembershipTest {
         .isEqualTo(Refusal.NO_LEARNER);
     group.node(3).crash();
     group.run(SOON);
-    assertThat(refusal(leader, add(4, Standing.JOINING))).isEqualTo(Refusal.UNHEALTHY);
+    assertThat(refusal(leader, add(4, MemberType.JOINING))).isEqualTo(Refusal.UNHEALTHY);
     assertThat(refusal(leader, new MemberChange(Action.LEAD, id(3), 0)))
         .isEqualTo(Refusal.UNHEALTHY);
     assertThat(refusal(leader, new MemberChange(Action.REMOVE, id(2), 0)))
@@ -164,7 +164,7 @@ class MembershipTest {
     solo.pass(Solo.HEARTBEAT_NANOS);
     long round = solo.sent(RaftMessage.AppendRequest.class).getFirst().round();
     decide(solo, 1, new MemberChange(Action.REMOVE, id(3), 0));
-    decide(solo, 2, add(3, Standing.LEARNER));
+    decide(solo, 2, add(3, MemberType.LEARNER));
     long last = solo.status().lastLogIndex();
     long since = Objects.requireNonNull(solo.status().members().member(id(3))).since();
     solo.acknowledge(id(3), last, round);
@@ -213,7 +213,7 @@ class MembershipTest {
   void aCopyOfARefusedChangeIsNotDecidedAnew() {
     Solo solo = Solo.fresh(3).leadAndCommit(id(2), id(3));
     decide(solo, 1, new MemberChange(Action.REMOVE, id(3), 0));
-    decide(solo, 2, add(3, Standing.LEARNER));
+    decide(solo, 2, add(3, MemberType.LEARNER));
     long since = Objects.requireNonNull(solo.status().members().member(id(3))).since();
     var promotion = new MemberChange(Action.PROMOTE, id(3), since);
     var sentTwice =
@@ -261,9 +261,9 @@ class MembershipTest {
       LocalNode other = group.node(i % 3 + 1);
       carryOut(other, new MemberChange(Action.REMOVE, id(i), 0));
       group.node(i).crash();
-      carryOut(other, add(i, Standing.JOINING));
+      carryOut(other, add(i, MemberType.JOINING));
       group.node(i).startAnew();
-      group.runUntil("it votes", () -> standing(number) == Standing.VOTER, SOON);
+      group.runUntil("it votes", () -> standing(number) == MemberType.VOTER, SOON);
     }
     for (LocalNode node : group.nodes().stream().limit(3).toList()) {
       group.runUntil("it can write", () -> votes(node, 1), SOON);
@@ -278,7 +278,7 @@ class MembershipTest {
     return new NodeId("n" + number);
   }
 
-  private static MemberChange add(int number, Standing standing) {
+  private static MemberChange add(int number, MemberType standing) {
     return new MemberChange(Action.ADD, new Member(id(number), 0, standing, List.of()));
   }
 
@@ -297,7 +297,7 @@ class MembershipTest {
     group.runUntil(change.toString(), () -> proposal.fate() == Fate.APPLIED, SOON);
     for (Entry entry : node.log().reversed()) {
       if (entry.payload() instanceof Entry.Payload.Command(var unused, byte[] command)
-          && MemberChange.isIn(command)
+          && MemberChange.isMemberChange(command)
           && MemberChange.read(command).member().equals(change.member())) {
         return MemberChange.read(command).refusal();
       }
@@ -310,8 +310,8 @@ class MembershipTest {
         group.leader().orElseThrow().members().member(id(number)), "no member");
   }
 
-  private Standing standing(int number) {
-    return member(number).standing();
+  private MemberType standing(int number) {
+    return member(number).type();
   }
 
   private static boolean votes(LocalNode node, int number) {

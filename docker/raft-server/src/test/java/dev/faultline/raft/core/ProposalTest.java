@@ -172,12 +172,12 @@ class ProposalTest {
     SessionTable sessions = new SessionTable();
     for (long sequence = 1; sequence <= 100_000; sequence++) {
       ProposalId id = new ProposalId(N1, 1, sequence, Math.max(1, sequence - 10));
-      assertThat(sessions.isDuplicate(id)).isFalse();
+      assertThat(sessions.recordAndCheckDuplicate(id)).isFalse();
     }
     assertThat(new Remembered(1, sessions, Configuration.UNKNOWN).toBytes(true))
         .hasSizeLessThan(300);
-    assertThat(sessions.isDuplicate(new ProposalId(N1, 1, 99_995, 1))).isTrue();
-    assertThat(sessions.isDuplicate(new ProposalId(N1, 1, 5, 1))).isTrue();
+    assertThat(sessions.recordAndCheckDuplicate(new ProposalId(N1, 1, 99_995, 1))).isTrue();
+    assertThat(sessions.recordAndCheckDuplicate(new ProposalId(N1, 1, 5, 1))).isTrue();
   }
 
   @Test

@@ -1,7 +1,7 @@
 package dev.faultline.raft.core;
 
 import dev.faultline.raft.consensus.Configuration.Member;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.MemberChange;
 import dev.faultline.raft.consensus.MemberChange.Action;
 import dev.faultline.raft.core.LocalNode.Fate;
@@ -59,7 +59,7 @@ final class Replacing {
 
   void goOn() {
     if (step == Step.SETTLE) {
-      if (standing(replaced) == Standing.VOTER) {
+      if (standing(replaced) == MemberType.VOTER) {
         count++;
         begun = false;
         step = Step.REMOVE;
@@ -71,10 +71,10 @@ final class Replacing {
     }
   }
 
-  private @Nullable Standing standing(LocalNode node) {
+  private @Nullable MemberType standing(LocalNode node) {
     Member member =
         group.leader().map(leader -> leader.status().members().member(node.id())).orElse(null);
-    return member == null ? null : member.standing();
+    return member == null ? null : member.type();
   }
 
   private void ask(LocalNode node) {
@@ -85,7 +85,7 @@ final class Replacing {
       LocalNode next = any();
       node.change(new MemberChange(Action.LEAD, next.id(), since(node, next)));
     } else if (step == Step.ADD) {
-      var member = new Member(replaced.id(), 0, Standing.JOINING, List.of());
+      var member = new Member(replaced.id(), 0, MemberType.JOINING, List.of());
       ask(node, new MemberChange(Action.ADD, member));
     } else if (random.nextInt(4) == 0) {
       begun = true;

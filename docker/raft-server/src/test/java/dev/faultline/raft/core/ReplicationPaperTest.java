@@ -203,7 +203,7 @@ class ReplicationPaperTest {
   @Test
   void aReadIndexThatNoReadAskedForIsLeftAlone() {
     Solo follower = Solo.booted(3, new HardState(1, null)).read(7);
-    follower.receive(N2, new RaftMessage.ReadIndexResponse(1, RaftMessage.NO_READ, 0));
+    follower.receive(N2, new RaftMessage.ReadIndexResponse(1, RaftMessage.RESERVED_READ_TOKEN, 0));
     assertThat(follower.all(Effect.ReadReady.class)).isEmpty();
   }
 
@@ -239,7 +239,7 @@ class ReplicationPaperTest {
   @Test
   void aRefusalHalvesWhatALeaderSendsAhead() {
     // Requests that overtake each other are refused; as many again would be so again, for ever.
-    ProtocolConfig config = Solo.CONFIG.withRequests(1, 200);
+    ProtocolConfig config = Solo.CONFIG.withReplicationLimits(1, 200);
     Solo solo = Solo.configured(3, config, NodePolicy.SOUND, 1).leadAndCommit(N2);
     for (int i = 0; i < 300; i++) {
       solo.propose("x");
@@ -268,7 +268,8 @@ class ReplicationPaperTest {
   @Test
   void aBatchHasAsManyEntriesAsFit() {
     ProtocolConfig config =
-        Solo.CONFIG.withRequests(140, 16); // Two entries of 4 bytes, with what they take besides.
+        Solo.CONFIG.withReplicationLimits(
+            140, 16); // Two entries of 4 bytes, with what they take besides.
     Solo solo = Solo.configured(3, config, NodePolicy.SOUND, 1).leadAndCommit(N2);
     Input[] proposals =
         IntStream.rangeClosed(1, 4)
@@ -285,7 +286,7 @@ class ReplicationPaperTest {
 
   @Test
   void aHeartbeatMayRepeatWhatWasNotAcknowledged() {
-    ProtocolConfig config = Solo.CONFIG.withRules(true, true);
+    ProtocolConfig config = Solo.CONFIG.withRaftOptions(true, true);
     Solo solo = Solo.configured(3, config, NodePolicy.SOUND, 1).leadAndCommit(N2);
     solo.propose("x");
     solo.propose("y");

@@ -2,7 +2,7 @@ package dev.faultline.raft.core;
 
 import dev.faultline.raft.consensus.BootState.DurableState;
 import dev.faultline.raft.consensus.BootState.Snapshot;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.Consensus.Effect;
 import dev.faultline.raft.consensus.Consensus.Input;
 import dev.faultline.raft.consensus.Entry;
@@ -130,13 +130,13 @@ public final class Trace {
   }
 
   private static String describe(Payload.Command command) {
-    if (!MemberChange.isIn(command.command())) {
+    if (!MemberChange.isMemberChange(command.command())) {
       return new String(command.command(), StandardCharsets.UTF_8);
     }
     MemberChange change = MemberChange.read(command.command());
     String wish = change.action() + " " + change.member().node();
     boolean isLearner =
-        change.action() == Action.ADD && change.member().standing() == Standing.LEARNER;
+        change.action() == Action.ADD && change.member().type() == MemberType.LEARNER;
     return wish
         + (isLearner ? " as learner" : "")
         + (change.refusal() == null ? "" : ", refused: " + change.refusal());

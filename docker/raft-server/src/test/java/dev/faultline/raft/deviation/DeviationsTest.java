@@ -32,7 +32,7 @@ class DeviationsTest {
   @Test
   void aNameIsFoundOrNot() {
     List<RaftDeviation> known = List.of(RaftDeviation.values());
-    assertThat(Deviation.named("forget-vote", known)).contains(RaftDeviation.FORGET_VOTE);
-    assertThat(Deviation.named("forget-everything", known)).isEmpty();
+    assertThat(Deviation.fromFlag("forget-vote", known)).contains(RaftDeviation.FORGET_VOTE);
+    assertThat(Deviation.fromFlag("forget-everything", known)).isEmpty();
   }
 }

@@ -3,7 +3,7 @@ package dev.faultline.raft.deviation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.raft.consensus.Configuration.Member;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.MemberChange;
 import dev.faultline.raft.consensus.MemberChange.Action;
 import dev.faultline.raft.consensus.NodeId;
@@ -59,7 +59,7 @@ final class MemberWitnesses {
     group.runUntil(change.toString(), () -> proposal.fate() == Fate.APPLIED, SOON);
   }
 
-  private static MemberChange add(NodeId node, Standing standing) {
+  private static MemberChange add(NodeId node, MemberType standing) {
     return new MemberChange(Action.ADD, new Member(node, 0, standing, List.of()));
   }
 
@@ -76,7 +76,7 @@ final class MemberWitnesses {
 
   private static void leaderIsLeftWithALearner(LocalGroup group) {
     LocalNode leader = group.elect(1);
-    carryOut(group, leader, add(N4, Standing.LEARNER));
+    carryOut(group, leader, add(N4, MemberType.LEARNER));
     group.node(4).startAnew();
     group.run(MOMENT);
     group.partition(leader, group.node(4));
@@ -88,7 +88,7 @@ final class MemberWitnesses {
     LocalNode leader = group.elect(1);
     for (int i = 4; i <= 5; i++) {
       LocalNode added = group.node(i);
-      carryOut(group, leader, add(added.id(), Standing.JOINING));
+      carryOut(group, leader, add(added.id(), MemberType.JOINING));
       added.startAnew();
       group.runUntil(
           added.id() + " votes",
@@ -106,7 +106,7 @@ final class MemberWitnesses {
    */
   private static void twoLeadersChangeTheSameMembers(LocalGroup group) {
     LocalNode first = group.elect(1);
-    carryOut(group, first, add(N5, Standing.LEARNER));
+    carryOut(group, first, add(N5, MemberType.LEARNER));
     group.node(5).startAnew();
     group.run(ELECTION);
     long since =

@@ -138,7 +138,7 @@ class PaxosWitnessTest {
   @MethodSource("witnesses")
   void theDeviationBreaksIt(PaxosWitness witness) {
     PaxosPolicy deviation =
-        Deviation.named(witness.deviation(), List.of(PaxosDeviation.values())).orElseThrow();
+        Deviation.fromFlag(witness.deviation(), List.of(PaxosDeviation.values())).orElseThrow();
     assertThatThrownBy(() -> witness.play(deviation))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining(witness.broken());

@@ -29,7 +29,7 @@ final class ReplicationWitnesses {
 
   /** A request carries one entry. */
   private static final ProtocolConfig ENTRY_BY_ENTRY =
-      LocalGroup.CONFIG.withRequests(1, LocalGroup.CONFIG.maxInflight());
+      LocalGroup.CONFIG.withReplicationLimits(1, LocalGroup.CONFIG.maxInflight());
 
   static final List<Witness> ALL =
       List.of(

@@ -62,12 +62,12 @@ final class ServiceWitnesses {
     var node = new ImmediateNode(store);
     EtcdService etcd = node.service();
     Supplier<ConsensusStatus> follower = node::statusOfFollower;
-    store.due(0, follower);
+    store.dueCommands(0, follower);
     grant(etcd, LEASE);
     etcd.put(put("key", "").toBuilder().setLease(LEASE).build());
-    store.due(1, follower);
+    store.dueCommands(1, follower);
 
-    store.due(TimeUnit.SECONDS.toNanos(2 * TTL_SECONDS), follower);
+    store.dueCommands(TimeUnit.SECONDS.toNanos(2 * TTL_SECONDS), follower);
 
     assertThat(store.snapshot().sizeBytes())
         .as("the key is there as long as the log has not ended its lease")

@@ -56,7 +56,7 @@ final class SnapshotWitnesses {
 
     Stepped(Supplier<NodePolicy> policy, Configuration members, BootState boot) {
       consensus =
-          new RaftProtocol(ProtocolConfig.standard(), policy.get()).begin(N1, members, boot, 0, 0);
+          new RaftProtocol(ProtocolConfig.defaults(), policy.get()).begin(N1, members, boot, 0, 0);
     }
 
     Stepped take(Input input) {

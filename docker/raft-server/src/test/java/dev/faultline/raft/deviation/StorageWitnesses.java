@@ -72,10 +72,10 @@ final class StorageWitnesses {
           directory,
           N1,
           1,
-          new RaftProtocol(ProtocolConfig.standard(), policy),
+          new RaftProtocol(ProtocolConfig.defaults(), policy),
           new SplittableRandom(1),
           () -> 0,
-          SnapshotConfig.ANY_SIZE);
+          SnapshotConfig.UNLIMITED);
     }
 
     void holds(int entries) throws IOException {
@@ -91,7 +91,7 @@ final class StorageWitnesses {
 
   private static void powerCut(Disk disk) throws IOException {
     append(disk.open().storage(), 1);
-    disk.directory().reachPlatter();
+    disk.directory().completeSyncs();
     disk.directory().crash(NOTHING_SURVIVES);
     disk.holds(1);
   }
@@ -100,8 +100,8 @@ final class StorageWitnesses {
     LogStorage storage = disk.open().storage();
     append(storage, 1);
     Snapshot snapshot = new Snapshot(1, 1, new byte[0], List.of(new byte[1]));
-    assertThat(storage.compactMore(new Compaction(snapshot, 1))).isTrue();
-    disk.directory().reachPlatter();
+    assertThat(storage.continueCompaction(new Compaction(snapshot, 1))).isTrue();
+    disk.directory().completeSyncs();
     disk.directory().crash(NOTHING_SURVIVES);
     try {
       disk.holds(1);
@@ -126,7 +126,7 @@ final class StorageWitnesses {
 
   private static void failedSync(Disk disk) throws IOException {
     LogStorage storage = disk.open().storage();
-    disk.directory().reachPlatter();
+    disk.directory().completeSyncs();
     disk.directory().failSyncs("Input/output error");
     int reported = 0;
     try {
@@ -136,7 +136,7 @@ final class StorageWitnesses {
       assertThat(refused).hasMessageContaining("Input/output error");
     }
     disk.directory().failSyncs(null);
-    disk.directory().reachPlatter();
+    disk.directory().completeSyncs();
     disk.directory().crash(NOTHING_SURVIVES);
     disk.holds(reported);
   }

@@ -51,7 +51,7 @@ class WitnessTest {
   @MethodSource("witnesses")
   void theDeviationBreaksIt(Witness witness) {
     NodePolicy deviation =
-        Deviation.named(witness.deviation(), List.of(RaftDeviation.values())).orElseThrow();
+        Deviation.fromFlag(witness.deviation(), List.of(RaftDeviation.values())).orElseThrow();
     assertThatThrownBy(() -> witness.scenario().accept(() -> deviation))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining(witness.broken());

@@ -27,7 +27,7 @@ class AutoCompactionTest {
 
   @Test
   void keepsTheLastRevisions() {
-    Compactor compactor = new Compactor(AutoCompaction.keeping(50));
+    Compactor compactor = new Compactor(AutoCompaction.retainingRevisions(50));
     assertThat(forgottenAfterSeconds(compactor, 600))
         .containsExactly("0: 50", "300: 350", "600: 650");
   }
@@ -46,15 +46,15 @@ class AutoCompactionTest {
             NodePolicy.SOUND, AutoCompaction.olderThan(Duration.ofNanos(10)), Integer.MAX_VALUE);
     var node = new ImmediateNode(machine);
     EtcdService service = node.service();
-    assertThat(machine.due(0, node::status)).isEmpty();
+    assertThat(machine.dueCommands(0, node::status)).isEmpty();
     for (int i = 0; i < 5; i++) {
       service.put(Requests.put("k", "v" + i));
     }
     assertThat(machine.nextDeadlineNanos()).isEqualTo(10);
-    assertThat(machine.due(10, node::status)).as("nothing was older").isEmpty();
-    assertThat(machine.due(20, node::statusOfFollower)).isEmpty();
+    assertThat(machine.dueCommands(10, node::status)).as("nothing was older").isEmpty();
+    assertThat(machine.dueCommands(20, node::statusOfFollower)).isEmpty();
     service.put(Requests.put("k", "last"));
-    List<byte[]> commands = machine.due(30, node::status);
+    List<byte[]> commands = machine.dueCommands(30, node::status);
     assertThat(commands).hasSize(1);
     node.propose(commands.getFirst());
     assertThat(machine.snapshot().compactedRevision()).isEqualTo(6);
@@ -68,8 +68,9 @@ class AutoCompactionTest {
     List<String> forgotten = new ArrayList<>();
     for (int second = 0; second <= seconds; second++) {
       long oldest =
-          compactor.forgettable(startNanos + Duration.ofSeconds(second).toNanos(), 100L + second);
-      if (oldest != Compactor.NOTHING) {
+          compactor.compactionRevision(
+              startNanos + Duration.ofSeconds(second).toNanos(), 100L + second);
+      if (oldest != Compactor.NO_COMPACTION) {
         forgotten.add(second + ": " + oldest);
       }
     }

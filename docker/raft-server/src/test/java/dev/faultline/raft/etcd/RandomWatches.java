@@ -41,7 +41,7 @@ final class RandomWatches {
     if (random.nextInt(6) == 0) {
       var id = UnknownFieldSet.Field.newBuilder().addVarint(1 + random.nextInt(8)).build();
       watch.setUnknownFields(
-          UnknownFieldSet.newBuilder().addField(RecentFields.WATCH_ID, id).build());
+          UnknownFieldSet.newBuilder().addField(UnknownProtoFields.WATCH_ID, id).build());
     }
     return WatchRequest.newBuilder().setCreateRequest(watch).build();
   }

@@ -127,16 +127,16 @@ class WatchStreamTest {
   @Test
   void aNodeWithoutALeaderReportsItAfterATimeout() {
     var told = new AtomicInteger();
-    Runnable end = service.onceLeaderless(told::incrementAndGet);
-    machine.due(TimeUnit.SECONDS.toNanos(10), node::status);
+    Runnable end = service.onLeaderLost(told::incrementAndGet);
+    machine.dueCommands(TimeUnit.SECONDS.toNanos(10), node::status);
     node.loseLeader();
-    machine.due(TimeUnit.SECONDS.toNanos(12), node::status);
+    machine.dueCommands(TimeUnit.SECONDS.toNanos(12), node::status);
     assertThat(told).hasValue(0);
-    machine.due(TimeUnit.SECONDS.toNanos(14), node::status);
+    machine.dueCommands(TimeUnit.SECONDS.toNanos(14), node::status);
     assertThat(told).hasValue(1);
 
     end.run();
-    machine.due(TimeUnit.SECONDS.toNanos(18), node::status);
+    machine.dueCommands(TimeUnit.SECONDS.toNanos(18), node::status);
     assertThat(told).hasValue(1);
   }
 
@@ -155,7 +155,7 @@ class WatchStreamTest {
   }
 
   private void passMinutes(long minutes) {
-    machine.due(TimeUnit.MINUTES.toNanos(minutes), node::status);
+    machine.dueCommands(TimeUnit.MINUTES.toNanos(minutes), node::status);
   }
 
   @Test
@@ -164,12 +164,13 @@ class WatchStreamTest {
       service.put(
           put("k" + i, "").toBuilder().setValue(ByteString.copyFrom(new byte[MEBIBYTE])).build());
     }
-    UnknownFieldSet fragment = RecentFields.flag(RecentFields.WATCH_FRAGMENT);
+    UnknownFieldSet fragment = UnknownProtoFields.flag(UnknownProtoFields.WATCH_FRAGMENT);
     stream.request(watch(everything().setStartRevision(2).setUnknownFields(fragment)));
 
     List<WatchResponse> told = heard.subList(1, heard.size());
     assertThat(told)
-        .extracting(response -> RecentFields.isSet(response, RecentFields.RESPONSE_FRAGMENT))
+        .extracting(
+            response -> UnknownProtoFields.isSet(response, UnknownProtoFields.RESPONSE_FRAGMENT))
         .containsExactly(true, true, true, true, false);
     assertThat(events()).hasSize(5);
   }

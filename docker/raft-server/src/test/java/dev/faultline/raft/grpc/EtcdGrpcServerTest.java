@@ -188,7 +188,7 @@ class EtcdGrpcServerTest {
     renewals.begun.get();
     node.loseLeader();
     var step = threads.next();
-    step.submit(() -> machine.due(TimeUnit.SECONDS.toNanos(4), node::status)).get();
+    step.submit(() -> machine.dueCommands(TimeUnit.SECONDS.toNanos(4), node::status)).get();
 
     assertThat(leaves.failed.get()).hasMessage("UNAVAILABLE: etcdserver: no leader");
     assertThat(renewals.failed.get()).hasMessage("UNAVAILABLE: etcdserver: no leader");

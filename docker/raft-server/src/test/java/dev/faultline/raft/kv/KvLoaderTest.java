@@ -58,7 +58,7 @@ class KvLoaderTest {
     while (blocks.hasNext()) {
       var in = CodedInputStream.newInstance(blocks.next());
       while (!in.isAtEnd()) {
-        assertThat(loader.take(in.readRawByte(), in)).isTrue();
+        assertThat(loader.readRecord(in.readRawByte(), in)).isTrue();
       }
     }
     return loader.store();

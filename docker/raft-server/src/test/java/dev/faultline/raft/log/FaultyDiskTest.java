@@ -50,9 +50,9 @@ class FaultyDiskTest {
     RandomGenerator random = new SplittableRandom(7);
     for (int i = 0; i < 200; i++) {
       try (LogStorage storage = open()) {
-        disk.reachPlatter();
+        disk.completeSyncs();
         storage.write(BATCH);
-        disk.reachPlatter();
+        disk.completeSyncs();
       }
       var unused = disk.damage(random, name -> true);
       assertThat(disk.isDamaged()).isTrue();
@@ -81,7 +81,7 @@ class FaultyDiskTest {
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageException.class)
         .hasMessageContaining("full");
-    assertThat(disk.names()).as("a segment without its head").noneMatch(SEGMENT.asPredicate());
+    assertThat(disk.fileNames()).as("a segment without its head").noneMatch(SEGMENT.asPredicate());
   }
 
   private LogStorage open() throws IOException {
@@ -89,10 +89,10 @@ class FaultyDiskTest {
             disk,
             N1,
             1,
-            new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND),
+            new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND),
             new SplittableRandom(1),
             () -> 0,
-            SnapshotConfig.ANY_SIZE)
+            SnapshotConfig.UNLIMITED)
         .storage();
   }
 }

@@ -97,7 +97,7 @@ class KilledWriterIT {
           DiskDirectory.open(directory),
           SELF,
           1,
-          new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND),
+          new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND),
           new SecureRandom(),
           System::nanoTime,
           SEGMENT_BYTES);

@@ -55,7 +55,7 @@ class MemoryDirectoryTest {
     disk.create("younger");
     disk.rename("log", "renamed");
     disk.crash(new SplittableRandom(1));
-    assertThat(disk.names()).containsExactly("log");
+    assertThat(disk.fileNames()).containsExactly("log");
   }
 
   @Test
@@ -81,7 +81,7 @@ class MemoryDirectoryTest {
     file.write(bytes(content), 0);
     file.sync();
     disk.sync();
-    disk.reachPlatter();
+    disk.completeSyncs();
     return disk;
   }
 

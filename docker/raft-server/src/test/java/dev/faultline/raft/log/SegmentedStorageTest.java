@@ -42,7 +42,7 @@ class SegmentedStorageTest {
   private static final int LARGE_SEGMENT_BYTES = 1 << 20;
 
   private static final Protocol RAFT =
-      new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND);
+      new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND);
 
   @TempDir Path parent;
 
@@ -144,7 +144,7 @@ class SegmentedStorageTest {
     var syncs = new AtomicLong();
     LogStorage.Opened opened =
         open(
-            DiskDirectory.open(directory()).timed(unused -> syncs.incrementAndGet()),
+            DiskDirectory.open(directory()).withSyncTimer(unused -> syncs.incrementAndGet()),
             NodePolicy.SOUND);
     try (LogStorage storage = opened.storage()) {
       long before = syncs.get();
@@ -158,7 +158,9 @@ class SegmentedStorageTest {
     Duration delay = Duration.ofMillis(3);
     List<Long> syncs = new ArrayList<>();
     LogStorage.Opened opened =
-        open(DiskDirectory.open(directory()).slowed(delay).timed(syncs::add), NodePolicy.SOUND);
+        open(
+            DiskDirectory.open(directory()).withSyncDelay(delay).withSyncTimer(syncs::add),
+            NodePolicy.SOUND);
     try (LogStorage storage = opened.storage()) {
       storage.write(List.of(persist(null, entry(1, 1, "a"))));
     }
@@ -314,7 +316,7 @@ class SegmentedStorageTest {
                 RAFT,
                 ENTROPY,
                 () -> 0,
-                SnapshotConfig.ANY_SIZE))
+                SnapshotConfig.UNLIMITED))
         .isInstanceOf(StorageException.class)
         .hasMessageContaining("belongs to node n1, not to n2");
   }
@@ -359,10 +361,10 @@ class SegmentedStorageTest {
         directory,
         N1,
         1,
-        new RaftProtocol(ProtocolConfig.standard(), policy),
+        new RaftProtocol(ProtocolConfig.defaults(), policy),
         ENTROPY,
         () -> 0,
-        SnapshotConfig.ANY_SIZE);
+        SnapshotConfig.UNLIMITED);
   }
 
   private BootState reopen() throws IOException {

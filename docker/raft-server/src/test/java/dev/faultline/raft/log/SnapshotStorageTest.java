@@ -106,8 +106,9 @@ class SnapshotStorageTest {
       append(storage, index);
     }
     compact(storage, snapshot(10, "ten"), 10);
-    disk.reachPlatter();
-    String name = disk.names().stream().filter(each -> each.endsWith(".snap")).findFirst().get();
+    disk.completeSyncs();
+    String name =
+        disk.fileNames().stream().filter(each -> each.endsWith(".snap")).findFirst().get();
     for (RandomGenerator random : List.of(new SplittableRandom(1), new SplittableRandom(2))) {
       byte[] flipped = flip(name, random);
       assertThatThrownBy(() -> open(disk))
@@ -153,7 +154,7 @@ class SnapshotStorageTest {
       }
       if (namesReachTheDiskByThemselves) {
         memory.sync();
-        memory.reachPlatter();
+        memory.completeSyncs();
       }
       memory.crash(new SplittableRandom(steps));
       BootState boot = open(memory).boot();
@@ -176,7 +177,7 @@ class SnapshotStorageTest {
     LogStorage storage = open(disk).storage();
     append(storage, 1);
     long index = 2;
-    while (storage.compactMore(compaction)) {
+    while (storage.continueCompaction(compaction)) {
       var id = new ProposalId(N1, 1, index, index);
       var entry = new Entry(index, TERM, new Payload.Command(id, new byte[1_000]));
       storage.write(List.of(new Effect.Persist(index, null, null, List.of(entry))));
@@ -194,7 +195,7 @@ class SnapshotStorageTest {
       append(storage, index);
     }
 
-    assertThat(disk.names()).hasSizeBetween(100, 2_000);
+    assertThat(disk.fileNames()).hasSizeBetween(100, 2_000);
     assertThat(open(disk, 1).boot().log()).hasSize(20_000);
   }
 
@@ -217,7 +218,7 @@ class SnapshotStorageTest {
   }
 
   private static LogStorage.Opened open(LogDirectory directory) throws IOException {
-    return open(directory, SnapshotConfig.ANY_SIZE);
+    return open(directory, SnapshotConfig.UNLIMITED);
   }
 
   private static LogStorage.Opened open(LogDirectory directory, int maxPartBytes)
@@ -226,7 +227,7 @@ class SnapshotStorageTest {
         directory,
         N1,
         1,
-        new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND),
+        new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND),
         new SplittableRandom(1),
         () -> 0,
         maxPartBytes);
@@ -244,7 +245,7 @@ class SnapshotStorageTest {
   private static void compact(LogStorage storage, Snapshot snapshot, long index)
       throws IOException {
     var compaction = new Compaction(snapshot, index);
-    while (storage.compactMore(compaction)) {}
+    while (storage.continueCompaction(compaction)) {}
   }
 
   private static Snapshot snapshot(long index, String contents) {

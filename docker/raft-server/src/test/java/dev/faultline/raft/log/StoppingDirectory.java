@@ -31,8 +31,8 @@ final class StoppingDirectory implements LogDirectory {
   }
 
   @Override
-  public List<String> names() {
-    return directory.names();
+  public List<String> fileNames() {
+    return directory.fileNames();
   }
 
   @Override
@@ -68,7 +68,7 @@ final class StoppingDirectory implements LogDirectory {
   public void sync() throws IOException {
     step();
     directory.sync();
-    directory.reachPlatter();
+    directory.completeSyncs();
   }
 
   @Override
@@ -102,7 +102,7 @@ final class StoppingDirectory implements LogDirectory {
 
     /** As on a real disk, with so little room that it is used up now and then. */
     @Override
-    public long makeRoom(long offset) throws IOException {
+    public long preallocate(long offset) throws IOException {
       write(ByteBuffer.allocate(ROOM_BYTES), offset);
       return offset + ROOM_BYTES;
     }
@@ -117,7 +117,7 @@ final class StoppingDirectory implements LogDirectory {
     public void sync() throws IOException {
       step();
       file.sync();
-      directory.reachPlatter();
+      directory.completeSyncs();
     }
 
     @Override

@@ -113,7 +113,7 @@ class MultiPaxosTest {
     NodeId n1 = new NodeId("n1");
     NodeId n2 = new NodeId("n2");
     Consensus node =
-        new PaxosProtocol(ProtocolConfig.standard(), PaxosPolicy.SOUND)
+        new PaxosProtocol(ProtocolConfig.defaults(), PaxosPolicy.SOUND)
             .begin(
                 n1,
                 new Configuration(Set.of(n1, n2, new NodeId("n3"))),

@@ -150,7 +150,7 @@ public final class PaxosGroup {
       appliedSlot = 0;
       // A higher number has less patience: the first node asks for promises first.
       long patience = members.voters().headSet(name).size() * 100_000_000L;
-      return new PaxosProtocol(ProtocolConfig.standard(), policy)
+      return new PaxosProtocol(ProtocolConfig.defaults(), policy)
           .begin(name, members, new BootState(state, null, log, incarnation), nowNanos, patience);
     }
 

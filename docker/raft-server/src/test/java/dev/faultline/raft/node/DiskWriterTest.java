@@ -31,7 +31,7 @@ class DiskWriterTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final Protocol RAFT =
-      new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND);
+      new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND);
 
   private final List<Long> persisted = new CopyOnWriteArrayList<>();
   private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
@@ -51,7 +51,7 @@ class DiskWriterTest {
                 RAFT,
                 new SplittableRandom(1),
                 () -> 0,
-                SnapshotConfig.ANY_SIZE)
+                SnapshotConfig.UNLIMITED)
             .storage();
     syncsOfStart = directory.syncs();
     directory.withSyncListener(this::awaitProceed);

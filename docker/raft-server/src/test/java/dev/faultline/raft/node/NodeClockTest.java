@@ -20,15 +20,15 @@ class NodeClockTest {
 
   @Test
   void goesOnFromWhereItWasAtEveryRate() {
-    clock.go(2);
+    clock.setRate(2);
     systemNanos += 100;
     assertThat(clock.nanoTime()).isEqualTo(1_200);
-    clock.go(0.5);
+    clock.setRate(0.5);
     assertThat(clock.nanoTime()).isEqualTo(1_200);
     assertThat(clock.nanosUntil(1_250)).isEqualTo(100);
     systemNanos += 100;
     assertThat(clock.nanoTime()).isEqualTo(1_250);
-    clock.go(1);
+    clock.setRate(1);
     systemNanos += 100;
     assertThat(clock.nanoTime()).isEqualTo(1_350);
   }

@@ -11,7 +11,7 @@ import dev.faultline.raft.node.NodeConfig.SnapshotConfig;
 import dev.faultline.raft.requests.ProtocolConfig;
 import dev.faultline.raft.transport.TestLink;
 import dev.faultline.raft.transport.TransportConfig;
-import dev.faultline.raft.transport.TransportConfig.ClusterNumbers;
+import dev.faultline.raft.transport.TransportConfig.ClusterIds;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,7 +31,7 @@ final class NodeGroup implements AutoCloseable {
 
   private static final Protocol QUICK =
       new RaftProtocol(
-          ProtocolConfig.every(Duration.ofMillis(40), Duration.ofMillis(300))
+          ProtocolConfig.of(Duration.ofMillis(40), Duration.ofMillis(300))
               .withRequestTimeout(Duration.ofSeconds(7)),
           NodePolicy.SOUND);
 
@@ -53,7 +53,7 @@ final class NodeGroup implements AutoCloseable {
   }
 
   NodeGroup(Path directory, int size, Protocol protocol) throws IOException {
-    this(directory, size, protocol, SnapshotConfig.STANDARD);
+    this(directory, size, protocol, SnapshotConfig.DEFAULT);
   }
 
   NodeGroup(Path directory, int size, SnapshotConfig snapshots) throws IOException {
@@ -119,11 +119,11 @@ final class NodeGroup implements AutoCloseable {
         new NodeConfig(
             new TransportConfig(
                 node,
-                new ClusterNumbers(1, 2),
+                new ClusterIds(1, 2),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 peers,
                 null,
-                TransportConfig.Timing.STANDARD,
+                TransportConfig.Timing.DEFAULT,
                 NodePolicy.SOUND),
             new Configuration(nodes),
             false,

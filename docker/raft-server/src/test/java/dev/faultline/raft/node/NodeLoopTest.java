@@ -187,7 +187,7 @@ class NodeLoopTest {
               }
               return List.of();
             });
-    put(new NodeEvent.Arrived<>(PEER, new RaftMessage.VoteResponse(1, true, false)));
+    put(new NodeEvent.MessageReceived<>(PEER, new RaftMessage.VoteResponse(1, true, false)));
 
     assertThat(inputs).hasSize(2);
     assertThat(inputs.get(0)).isInstanceOf(Input.Receive.class);
@@ -195,7 +195,7 @@ class NodeLoopTest {
   }
 
   private void put(NodeEvent<Integer> event) {
-    loop.take(event);
+    loop.submit(event);
     runDue();
   }
 
@@ -220,7 +220,7 @@ class NodeLoopTest {
             new ScriptedConsensus(script),
             new BootState(HardState.INITIAL, null, List.of(), INCARNATION),
             policy,
-            SnapshotConfig.STANDARD,
+            SnapshotConfig.DEFAULT,
             journal,
             new Outside(),
             new NodeMetrics(new Metrics()));
@@ -228,7 +228,7 @@ class NodeLoopTest {
   }
 
   /** Time stands still; what is due later never comes. */
-  private final class Time implements NodeLoop.Timing {
+  private final class Time implements NodeLoop.Scheduler {
 
     @Override
     public long nowNanos() {
@@ -236,19 +236,19 @@ class NodeLoopTest {
     }
 
     @Override
-    public long draw() {
+    public long nextEntropy() {
       return 0;
     }
 
     @Override
-    public void at(long timeNanos, Runnable task) {
+    public void scheduleAt(long timeNanos, Runnable task) {
       if (timeNanos <= 0) {
         due.add(task);
       }
     }
   }
 
-  private final class Outside implements Node.World {
+  private final class Outside implements Node.Io {
 
     @Override
     public void send(NodeId to, Message message) {

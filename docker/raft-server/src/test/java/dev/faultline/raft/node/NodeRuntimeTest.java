@@ -95,7 +95,7 @@ class NodeRuntimeTest {
   @Tag("nightly")
   @Test
   void aNodeThatWasAwayForLongGetsASnapshot() throws Exception {
-    group = new NodeGroup(directory, 3, new SnapshotConfig(20, 5, SnapshotConfig.ANY_SIZE));
+    group = new NodeGroup(directory, 3, new SnapshotConfig(20, 5, SnapshotConfig.UNLIMITED));
     awaitLeader();
     NodeId away = group.nodes().getLast();
     group.stop(away);

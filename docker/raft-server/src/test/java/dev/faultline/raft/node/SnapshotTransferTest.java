@@ -54,8 +54,8 @@ class SnapshotTransferTest {
       leaders.forEach(leader -> senders.add(sender(leader)));
     }
 
-    private Node.World world(NodeId self) {
-      return new Node.World() {
+    private Node.Io world(NodeId self) {
+      return new Node.Io() {
         @Override
         public void send(NodeId to, Message message) {
           underWay.add(new Sent(self, to, (SnapshotMessage) message));
@@ -103,14 +103,14 @@ class SnapshotTransferTest {
     void deliver(Sent sent) {
       switch (sent.message()) {
         case SnapshotMessage.Part part -> {
-          Snapshot whole = receiver.take(sent.from(), part);
+          Snapshot whole = receiver.receive(sent.from(), part);
           if (whole != null) {
             arrived++;
             assertIsWhole(whole);
           }
         }
         case SnapshotMessage.Wanted wanted ->
-            senders.get(leaders.indexOf(sent.to())).wanted(sent.from(), wanted, nowNanos);
+            senders.get(leaders.indexOf(sent.to())).onPartRequested(sent.from(), wanted, nowNanos);
       }
     }
 

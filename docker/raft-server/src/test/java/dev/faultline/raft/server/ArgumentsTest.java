@@ -98,12 +98,12 @@ class ArgumentsTest {
                 "t",
                 TlsOptions.NONE,
                 ServerProtocol.RAFT,
-                ProtocolConfig.every(Duration.ofMillis(20), Duration.ofMillis(200))
-                    .withRequests(8, 9)
-                    .withRules(true, false)
+                ProtocolConfig.of(Duration.ofMillis(20), Duration.ofMillis(200))
+                    .withReplicationLimits(8, 9)
+                    .withRaftOptions(true, false)
                     .withLimits(13, 14),
                 new SnapshotConfig(10, 11, 12, 14),
-                AutoCompaction.keeping(12),
+                AutoCompaction.retainingRevisions(12),
                 Duration.ofMillis(7),
                 true,
                 RaftDeviation.FORGET_VOTE,

@@ -31,8 +31,8 @@ class DisturbedSnapshotTest {
   private static final List<String> SNAPSHOT_MESSAGES = List.of("Part", "Wanted");
 
   private static Stream<Arguments> clusters() {
-    Protocol raft = new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND);
-    Protocol paxos = new PaxosProtocol(ProtocolConfig.standard(), PaxosPolicy.SOUND);
+    Protocol raft = new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND);
+    Protocol paxos = new PaxosProtocol(ProtocolConfig.defaults(), PaxosPolicy.SOUND);
     return LongStream.rangeClosed(1, 30)
         .boxed()
         .flatMap(seed ->
@@ -44,7 +44,7 @@ class DisturbedSnapshotTest {
   @MethodSource("clusters")
   void theFollowerCatchesUp(String name, Protocol protocol, long seed) {
     var cluster =
-        new SteppedCluster(3, seed, protocol, new SnapshotConfig(4, 1, SnapshotConfig.ANY_SIZE));
+        new SteppedCluster(3, seed, protocol, new SnapshotConfig(4, 1, SnapshotConfig.UNLIMITED));
     SteppedServer leader = cluster.awaitLeader();
     SteppedServer follower =
         cluster.servers().stream().filter(server -> server != leader).findFirst().orElseThrow();

@@ -28,7 +28,7 @@ class LeaseTest {
 
   static List<Protocol> protocols() {
     return List.of(
-        new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND), new FixedLeaderProtocol());
+        new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND), new FixedLeaderProtocol());
   }
 
   @ParameterizedTest

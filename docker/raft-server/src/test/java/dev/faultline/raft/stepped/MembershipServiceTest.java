@@ -26,7 +26,7 @@ class MembershipServiceTest {
   private static final PutRequest PUT = PutRequest.newBuilder().setKey(copyFromUtf8("k")).build();
 
   private final SteppedCluster cluster =
-      new SteppedCluster(3, 1, new SnapshotConfig(20, 5, SnapshotConfig.ANY_SIZE));
+      new SteppedCluster(3, 1, new SnapshotConfig(20, 5, SnapshotConfig.UNLIMITED));
   private final SteppedServer leader = cluster.awaitLeader();
   private final SteppedServer follower =
       cluster.servers().stream().filter(server -> server != leader).findFirst().orElseThrow();
@@ -120,13 +120,13 @@ class MembershipServiceTest {
   @Test
   void membersOfPaxosStay() {
     var paxos =
-        new SteppedCluster(3, 1, new PaxosProtocol(ProtocolConfig.standard(), PaxosPolicy.SOUND));
+        new SteppedCluster(3, 1, new PaxosProtocol(ProtocolConfig.defaults(), PaxosPolicy.SOUND));
     SteppedServer server = paxos.awaitLeader();
     Member member =
         paxos
             .await(server.etcd().membership().list(MemberListRequest.getDefaultInstance()))
             .getMembers(0);
     assertThatThrownBy(() -> paxos.await(remove(server, member.getID())))
-        .hasMessageContaining(EtcdError.MEMBERS_STAY.text());
+        .hasMessageContaining(EtcdError.RECONFIGURATION_UNSUPPORTED.text());
   }
 }

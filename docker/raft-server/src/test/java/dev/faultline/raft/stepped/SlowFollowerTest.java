@@ -29,14 +29,15 @@ class SlowFollowerTest {
   }
 
   private static Protocol paxos() {
-    return new PaxosProtocol(ProtocolConfig.standard(), PaxosPolicy.SOUND);
+    return new PaxosProtocol(ProtocolConfig.defaults(), PaxosPolicy.SOUND);
   }
 
   /** Messages overtake each other here, so that most requests come before their turn. */
   @Test
   void catchesUpWhereEachEntryTravelsAlone() {
     var config =
-        ProtocolConfig.every(Duration.ofMillis(20), Duration.ofMillis(200)).withRequests(1, 256);
+        ProtocolConfig.of(Duration.ofMillis(20), Duration.ofMillis(200))
+            .withReplicationLimits(1, 256);
     var cluster = new SteppedCluster(5, 1, raft(config), new SnapshotConfig(20, 5, 300));
     SteppedServer follower = cutOffFor(cluster, 600);
     cluster.cutOff(follower.id(), false);
@@ -53,8 +54,8 @@ class SlowFollowerTest {
         new SteppedCluster(
             3,
             1,
-            isPaxos ? paxos() : raft(ProtocolConfig.standard()),
-            new SnapshotConfig(100, 50, SnapshotConfig.ANY_SIZE));
+            isPaxos ? paxos() : raft(ProtocolConfig.defaults()),
+            new SnapshotConfig(100, 50, SnapshotConfig.UNLIMITED));
     SteppedServer follower = cutOffFor(cluster, 10_000);
     cluster.cutOff(follower.id(), false);
     cluster.slowDown(follower.id(), 2_500);
@@ -74,8 +75,8 @@ class SlowFollowerTest {
         new SteppedCluster(
             3,
             1,
-            raft(ProtocolConfig.standard()),
-            new SnapshotConfig(10, 5_000, SnapshotConfig.ANY_SIZE));
+            raft(ProtocolConfig.defaults()),
+            new SnapshotConfig(10, 5_000, SnapshotConfig.UNLIMITED));
     SteppedServer leader = cluster.awaitLeader();
     var megabyte = DeleteRangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1 << 20]));
     for (int i = 0; i < 60; i++) {

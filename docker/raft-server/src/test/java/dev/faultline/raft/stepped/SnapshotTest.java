@@ -27,7 +27,7 @@ class SnapshotTest {
   private static final long LEASE = 77;
 
   private final SteppedCluster cluster =
-      new SteppedCluster(3, 1, new SnapshotConfig(20, 5, SnapshotConfig.ANY_SIZE));
+      new SteppedCluster(3, 1, new SnapshotConfig(20, 5, SnapshotConfig.UNLIMITED));
   private final List<WatchResponse> told = new ArrayList<>();
   private SteppedServer leader;
   private SteppedServer follower;

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class SteppedCluster {
 
   private static final Protocol RAFT =
-      new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND);
+      new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND);
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final long MAX_LATENCY_NANOS = 2_000_000;
@@ -64,7 +64,7 @@ final class SteppedCluster {
   }
 
   SteppedCluster(int size, long seed, Protocol protocol) {
-    this(size, seed, protocol, SnapshotConfig.STANDARD);
+    this(size, seed, protocol, SnapshotConfig.DEFAULT);
   }
 
   SteppedCluster(int size, long seed, SnapshotConfig snapshots) {

@@ -61,7 +61,7 @@ class SteppedClusterTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void nothingIsLostWithPaxos(long seed) {
-    var paxos = new PaxosProtocol(ProtocolConfig.standard(), PaxosPolicy.SOUND);
+    var paxos = new PaxosProtocol(ProtocolConfig.defaults(), PaxosPolicy.SOUND);
     assertNothingIsLost(new SteppedCluster(3 + 2 * (int) (seed % 3), seed, paxos), seed);
   }
 

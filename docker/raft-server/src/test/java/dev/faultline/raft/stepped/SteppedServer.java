@@ -54,7 +54,7 @@ final class SteppedServer {
   long diskBytes() {
     try {
       long bytes = 0;
-      for (String name : disk.names()) {
+      for (String name : disk.fileNames()) {
         bytes += disk.open(name).sizeBytes();
       }
       return bytes;
@@ -73,7 +73,7 @@ final class SteppedServer {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    disk.reachPlatter();
+    disk.completeSyncs();
   }
 
   /** Stops the machine: the disk forgets what was not synced, clients hear nothing more. */
@@ -121,7 +121,7 @@ final class SteppedServer {
     }
 
     @Override
-    public void at(long timeNanos, Runnable task) {
+    public void scheduleAt(long timeNanos, Runnable task) {
       cluster.at(timeNanos, () -> whileAlive(task));
     }
 
@@ -131,12 +131,12 @@ final class SteppedServer {
     }
 
     @Override
-    public void onceDurable(Runnable task) {
+    public void whenDurable(Runnable task) {
       cluster.later(
           cluster.diskNanos(),
           () ->
               whileAlive(() -> {
-                disk.reachPlatter();
+                disk.completeSyncs();
                 task.run();
               }));
     }

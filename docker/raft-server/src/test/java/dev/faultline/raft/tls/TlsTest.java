@@ -52,7 +52,7 @@ class TlsTest {
   void readsWhatOpensslWrites(String certificateName, String keyName) throws Exception {
     certificate = new TlsFile("--cert-file", resource(certificateName));
     key = new TlsFile("--key-file", resource(keyName));
-    assertThat(open(NOW).acceptingEngine().getNeedClientAuth()).isTrue();
+    assertThat(open(NOW).serverEngine().getNeedClientAuth()).isTrue();
   }
 
   @Test
@@ -122,13 +122,13 @@ class TlsTest {
     write(current.issue("n1", List.of()));
     Files.writeString(trusted.path(), Identity.pem(current.certificate()));
     Tls tls = Tls.open(new TlsSettings(certificate, key, trusted, true), now);
-    SSLEngine dialler = tls.diallingEngine("127.0.0.1", 1);
+    SSLEngine dialler = tls.clientEngine("127.0.0.1", 1);
     SSLEngine unchecked = tls.context().createSSLEngine("n1", 1);
     unchecked.setUseClientMode(true);
 
-    Tls.shakeHands(unchecked, tls.acceptingEngine());
+    Tls.handshake(unchecked, tls.serverEngine());
     assertThat(unchecked.getSession().getPeerCertificates()).hasSize(1);
-    assertThatThrownBy(() -> Tls.shakeHands(dialler, tls.acceptingEngine()))
+    assertThatThrownBy(() -> Tls.handshake(dialler, tls.serverEngine()))
         .hasCauseInstanceOf(SSLException.class); // Its certificate does not name the address.
   }
 

@@ -73,13 +73,13 @@ class FirstReleaseFramesTest {
   }
 
   private static Arguments carried(String bytes, Message message) {
-    return arguments(bytes, new PeerFrame.Carry(message));
+    return arguments(bytes, new PeerFrame.Data(message));
   }
 
   @ParameterizedTest
   @MethodSource("frames")
   void isWrittenAndReadAsThen(String bytes, PeerFrame frame) throws IOException {
-    var raft = new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND);
+    var raft = new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND);
     var written = ByteBuffer.allocate(FrameCodec.sizeBytes(frame));
     FrameCodec.write(written, frame);
 

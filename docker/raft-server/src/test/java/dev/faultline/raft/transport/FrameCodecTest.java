@@ -33,7 +33,7 @@ class FrameCodecTest {
   private static final int KINDS_OF_MESSAGES = 9;
 
   private static final Protocol RAFT =
-      new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND);
+      new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND);
 
   private final Random random = new Random(42);
 
@@ -77,7 +77,7 @@ class FrameCodecTest {
 
   @Test
   void waitsForAllOfAFrame() throws IOException {
-    byte[] bytes = encode(new PeerFrame.Carry(new RaftMessage.ForwardProposal(3, command())));
+    byte[] bytes = encode(new PeerFrame.Data(new RaftMessage.ForwardProposal(3, command())));
 
     for (int length = 1; length < bytes.length; length++) {
       ByteBuf begun = Unpooled.wrappedBuffer(bytes, 0, length);
@@ -175,7 +175,7 @@ class FrameCodecTest {
     return switch (random.nextInt(10)) {
       case 0 -> new PeerFrame.Ping(random.nextLong(), random.nextInt(2000));
       case 1 -> new PeerFrame.Pong(random.nextLong());
-      default -> new PeerFrame.Carry(randomMessage());
+      default -> new PeerFrame.Data(randomMessage());
     };
   }
 

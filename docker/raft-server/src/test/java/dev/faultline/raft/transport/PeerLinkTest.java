@@ -6,7 +6,7 @@ import dev.faultline.raft.consensus.NodeId;
 import dev.faultline.raft.consensus.NodePolicy;
 import dev.faultline.raft.deviation.RaftDeviation;
 import dev.faultline.raft.metrics.Metrics;
-import dev.faultline.raft.transport.TransportConfig.ClusterNumbers;
+import dev.faultline.raft.transport.TransportConfig.ClusterIds;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,11 +23,11 @@ class PeerLinkTest {
     var config =
         new TransportConfig(
             new NodeId("n1"),
-            new ClusterNumbers(1, 1),
+            new ClusterIds(1, 1),
             unused,
             Map.of(PEER, unused),
             null,
-            TransportConfig.Timing.STANDARD,
+            TransportConfig.Timing.DEFAULT,
             policy);
     var connection = new EmbeddedChannel();
     connection.freezeTime();
@@ -39,8 +39,8 @@ class PeerLinkTest {
             connection.eventLoop(),
             metrics.histogram("round_trips", "", Map.of(), new double[] {1}),
             metrics.counter("dropped", ""));
-    link.welcomed(connection);
-    link.ended("it broke", false);
+    link.onConnected(connection);
+    link.onDisconnected("it broke", false);
     return connection.runScheduledPendingTasks() > 0; // Else there is none.
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.faultline.raft.consensus.NodeId;
 import dev.faultline.raft.consensus.NodePolicy;
 import dev.faultline.raft.metrics.Metrics;
-import dev.faultline.raft.transport.TransportConfig.ClusterNumbers;
+import dev.faultline.raft.transport.TransportConfig.ClusterIds;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -39,11 +39,11 @@ class PeerProbeTest {
         new PeerTransport(
             new TransportConfig(
                 new NodeId("n1"),
-                new ClusterNumbers(1, 2),
+                new ClusterIds(1, 2),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Map.of(),
                 null,
-                TransportConfig.Timing.STANDARD,
+                TransportConfig.Timing.DEFAULT,
                 NodePolicy.SOUND),
             thread.next(),
             new Metrics(),

@@ -41,10 +41,10 @@ class PeerQueueTest {
     queue.put(heartbeat(1), now);
 
     var taken = new ArrayList<Message>();
-    int sizeBytes = queue.take(taken, 10, now);
+    int sizeBytes = queue.drainTo(taken, 10, now);
 
     assertThat(taken).hasSize(1);
-    assertThat(sizeBytes).isEqualTo(FrameCodec.sizeBytes(new PeerFrame.Carry(taken.getFirst())));
+    assertThat(sizeBytes).isEqualTo(FrameCodec.sizeBytes(new PeerFrame.Data(taken.getFirst())));
   }
 
   @Test
@@ -84,7 +84,7 @@ class PeerQueueTest {
 
   private List<Message> take() {
     var taken = new ArrayList<Message>();
-    queue.take(taken, Long.MAX_VALUE, System.nanoTime());
+    queue.drainTo(taken, Long.MAX_VALUE, System.nanoTime());
     return taken;
   }
 

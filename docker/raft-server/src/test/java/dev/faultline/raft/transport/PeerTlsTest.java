@@ -19,8 +19,8 @@ import dev.faultline.raft.tls.Identity;
 import dev.faultline.raft.tls.Tls;
 import dev.faultline.raft.tls.Tls.TlsSettings;
 import dev.faultline.raft.tls.TlsFile;
-import dev.faultline.raft.transport.PeerAcceptor.DiallerWarnings;
-import dev.faultline.raft.transport.TransportConfig.ClusterNumbers;
+import dev.faultline.raft.transport.PeerAcceptor.ConnectionWarnings;
+import dev.faultline.raft.transport.TransportConfig.ClusterIds;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -65,7 +65,7 @@ class PeerTlsTest {
       new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
   private final Queue<Message> at2 = new ConcurrentLinkedQueue<>();
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-  private final Logger warnings = (Logger) LoggerFactory.getLogger(DiallerWarnings.class);
+  private final Logger warnings = (Logger) LoggerFactory.getLogger(ConnectionWarnings.class);
 
   @TempDir Path directory;
 
@@ -105,8 +105,8 @@ class PeerTlsTest {
     refused.start();
     await().atMost(PATIENCE).until(() -> !log.list.isEmpty());
     for (int i = 0; i < 3; i++) {
-      assertThatThrownBy(
-              () -> ping(Tls.client(authority().issue("x", List.of()), authority.certificate())))
+      assertThatThrownBy(() ->
+              ping(Tls.clientContext(authority().issue("x", List.of()), authority.certificate())))
           .isInstanceOf(IOException.class);
     }
     assertThat(log.list).hasSize(1);
@@ -120,7 +120,8 @@ class PeerTlsTest {
 
   @Test
   void answersProbesThatShowACertificate() throws IOException {
-    SSLContext known = Tls.client(authority.issue("probe", List.of()), authority.certificate());
+    SSLContext known =
+        Tls.clientContext(authority.issue("probe", List.of()), authority.certificate());
     assertThat(ping(known)).isPositive();
     assertThatThrownBy(() -> ping(null)).isInstanceOf(IOException.class);
     await().atMost(PATIENCE).until(() -> !log.list.isEmpty());
@@ -182,15 +183,15 @@ class PeerTlsTest {
         new PeerTransport(
             new TransportConfig(
                 self,
-                new ClusterNumbers(1, 2),
+                new ClusterIds(1, 2),
                 new InetSocketAddress(HERE, 0),
                 peers,
                 tls,
-                TransportConfig.Timing.STANDARD,
+                TransportConfig.Timing.DEFAULT,
                 NodePolicy.SOUND),
             threads.next(),
             new Metrics(),
-            new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND)::readMessage,
+            new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND)::readMessage,
             (from, message) -> at2.add(message));
     resources.push(transport);
     return transport;

@@ -16,7 +16,7 @@ import dev.faultline.raft.core.RaftProtocol;
 import dev.faultline.raft.metrics.Metrics;
 import dev.faultline.raft.requests.ProtocolConfig;
 import dev.faultline.raft.transport.Handshake.ProtocolException;
-import dev.faultline.raft.transport.TransportConfig.ClusterNumbers;
+import dev.faultline.raft.transport.TransportConfig.ClusterIds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoopGroup;
@@ -63,7 +63,7 @@ class PeerTransportTest {
           Duration.ofSeconds(1));
 
   private static final Protocol RAFT =
-      new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND);
+      new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND);
 
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
   private final EventLoopGroup threads =
@@ -228,7 +228,7 @@ class PeerTransportTest {
 
   @Test
   void connectsToANodeConfiguredWithOtherMembers() throws IOException {
-    var grown = new ClusterNumbers(CLUSTER, MEMBERSHIP + 1);
+    var grown = new ClusterIds(CLUSTER, MEMBERSHIP + 1);
     var listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Queue<Message> arrived = new ConcurrentLinkedQueue<>();
     PeerTransport other =
@@ -320,7 +320,7 @@ class PeerTransportTest {
     ByteBuf bytes = Unpooled.buffer();
     hello.write(bytes);
     bytes.readBytes(socket.getOutputStream(), bytes.readableBytes());
-    while (!Handshake.readWelcome(bytes)) {
+    while (!Handshake.readResponse(bytes)) {
       assertThat(bytes.writeBytes(socket.getInputStream(), 1)).isPositive();
     }
   }
@@ -351,13 +351,7 @@ class PeerTransportTest {
   private static TransportConfig config(
       NodeId self, InetSocketAddress listen, Map<NodeId, InetSocketAddress> peers) {
     return new TransportConfig(
-        self,
-        new ClusterNumbers(CLUSTER, MEMBERSHIP),
-        listen,
-        peers,
-        null,
-        TIMING,
-        NodePolicy.SOUND);
+        self, new ClusterIds(CLUSTER, MEMBERSHIP), listen, peers, null, TIMING, NodePolicy.SOUND);
   }
 
   private <T extends AutoCloseable> T opened(T resource) {

@@ -44,7 +44,7 @@ final class CommandSplitter {
         continue;
       } else if (";&|<>".indexOf(next) >= 0) {
         warnings.add(
-            command.where(),
+            command.location(),
             "the command ends before '" + next + "', because no shell runs it; use sh -c '...'");
         inWord &= next != '>' || !word.toString().matches("\\d.*"); // A file descriptor, as in 2>.
         break;
@@ -55,7 +55,7 @@ final class CommandSplitter {
       inWord = true;
     }
     if (quote != 0) {
-      throw command.wrong("the command has an unclosed quote");
+      throw command.error("the command has an unclosed quote");
     }
     if (inWord) {
       words.add(word.toString());

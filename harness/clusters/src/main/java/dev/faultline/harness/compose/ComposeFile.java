@@ -39,14 +39,14 @@ public record ComposeFile(
    * The directory in a container that holds the test commands, with a subdirectory for each
    * template.
    */
-  public static final String COMMANDS = "/opt/antithesis/test/v1";
+  public static final String TEST_COMMANDS_DIRECTORY = "/opt/antithesis/test/v1";
 
   private static final String SERVICES = "services";
   private static final String EXTENSION = "x-faultline";
   private static final String SETUP_COMPLETE = "setup-complete";
   private static final String CLIENTS = "clients";
-  private static final String PROJECT = "COMPOSE_PROJECT_NAME";
-  private static final String PROFILES = "COMPOSE_PROFILES";
+  private static final String PROJECT_VARIABLE = "COMPOSE_PROJECT_NAME";
+  private static final String PROFILES_VARIABLE = "COMPOSE_PROFILES";
 
   private static final List<String> KEYS =
       List.of("version", "name", SERVICES, "volumes", "networks", "configs", "secrets");
@@ -54,11 +54,14 @@ public record ComposeFile(
   /** Queries about the images of services, answered without running them. */
   public interface Images {
 
-    /** Returns whether the service's image contains {@linkplain #COMMANDS test commands}. */
-    boolean haveCommands(Service service);
+    /**
+     * Returns whether the service's image contains {@linkplain #TEST_COMMANDS_DIRECTORY test
+     * commands}.
+     */
+    boolean hasTestCommands(Service service);
 
     /** Returns whether the service's image declares exposed ports. */
-    boolean openPorts(Service service);
+    boolean exposesPorts(Service service);
   }
 
   /**
@@ -89,17 +92,17 @@ public record ComposeFile(
 
   private static ComposeFile of(Path file, YamlNode.Mapping content, List<String> arguments)
       throws IOException {
-    for (YamlNode.Entry service : content.within(SERVICES, List.of()).entries().values()) {
+    for (YamlNode.Entry service : content.childMapping(SERVICES, List.of()).entries().values()) {
       if (service.value() instanceof YamlNode.Mapping keys && keys.value("program").isPresent()) {
         throw new UserError(
-            service.where(),
+            service.location(),
             "'services' makes this a Compose file, which has no 'program'; to describe several programs, rename 'services' to 'roles'");
       }
     }
     for (Map.Entry<String, YamlNode.Entry> key : content.entries().entrySet()) {
       if (!KEYS.contains(key.getKey()) && !key.getKey().startsWith("x-")) {
         throw new UserError(
-            key.getValue().where(),
+            key.getValue().location(),
             "unsupported top-level key '"
                 + key.getKey()
                 + "'"
@@ -111,12 +114,13 @@ public record ComposeFile(
     Variables environment = variables(directory, arguments, warnings);
     String project = project(content, directory, environment);
     Variables variables =
-        new Variables(Map.of(PROJECT, project), warnings).over(environment.values());
-    YamlNode.Mapping settings = content.within(EXTENSION, List.of());
+        new Variables(Map.of(PROJECT_VARIABLE, project), warnings)
+            .withDefaults(environment.values());
+    YamlNode.Mapping settings = content.childMapping(EXTENSION, List.of());
     NetworkReader networks =
-        new NetworkReader(project, interpolated(content, "networks", variables), warnings);
+        new NetworkReader(project, interpolatedSection(content, "networks", variables), warnings);
     MountReader volumes =
-        new MountReader(directory, interpolated(content, "volumes", variables), warnings);
+        new MountReader(directory, interpolatedSection(content, "volumes", variables), warnings);
     ServiceReader reader =
         new ServiceReader(
             project,
@@ -140,10 +144,10 @@ public record ComposeFile(
   }
 
   private static String project(YamlNode.Mapping content, Path directory, Variables variables) {
-    return Optional.ofNullable(variables.values().get(PROJECT))
+    return Optional.ofNullable(variables.values().get(PROJECT_VARIABLE))
         .filter(name -> !name.isEmpty())
         .or(() ->
-            content.text("name").map(text -> variables.interpolate(text.value(), text.where())))
+            content.text("name").map(text -> variables.interpolate(text.value(), text.location())))
         .orElseGet(() -> String.valueOf(directory.getFileName()))
         .toLowerCase(Locale.ROOT)
         .replaceAll("[^a-z0-9_-]|^[^a-z0-9]+", "");
@@ -160,11 +164,11 @@ public record ComposeFile(
     Map<String, List<String>> containers = new LinkedHashMap<>();
     Set<String> inactive = new LinkedHashSet<>();
     for (Map.Entry<String, YamlNode.Entry> entry :
-        content.within(SERVICES, List.of()).entries().entrySet()) {
+        content.childMapping(SERVICES, List.of()).entries().entrySet()) {
       String name = entry.getKey();
       YamlNode.Mapping config =
-          definitions.resolve(new YamlNode.Text(entry.getValue().where(), name));
-      if (isOn(config, reader.variables())) {
+          definitions.resolve(new YamlNode.Text(entry.getValue().location(), name));
+      if (isActive(config, reader.variables())) {
         active.put(name, config);
         containers.put(
             name,
@@ -174,7 +178,7 @@ public record ComposeFile(
         inactive.add(name);
       }
     }
-    Set<String> clients = clients(content.within(EXTENSION, List.of()), active.keySet());
+    Set<String> clients = clients(content.childMapping(EXTENSION, List.of()), active.keySet());
     Dependencies dependencies = new Dependencies(containers, inactive, reader.warnings());
     Map<String, Service> services = new LinkedHashMap<>();
     for (Map.Entry<String, YamlNode.Mapping> entry : active.entrySet()) {
@@ -189,20 +193,20 @@ public record ComposeFile(
               hasClients));
       for (Service service : reader.read(name, config, dependencies.of(name, config), hasClients)) {
         if (services.put(service.name(), service) != null) {
-          throw config.wrong(
+          throw config.error(
               "'" + service.name() + "' names both a service and a replica; rename the service");
         }
       }
     }
     if (services.isEmpty()) {
-      throw content.wrong(
+      throw content.error(
           "the file has no active services; define one under 'services', or enable a profile with "
-              + PROFILES);
+              + PROFILES_VARIABLE);
     }
     active.forEach((name, config) -> {
       if (containers.getOrDefault(name, List.of()).stream()
           .anyMatch(container -> Dependencies.isInCycle(container, services))) {
-        throw config.wrong(name + " depends on itself; remove the cycle from 'depends_on'");
+        throw config.error(name + " depends on itself; remove the cycle from 'depends_on'");
       }
     });
     return services;
@@ -213,8 +217,11 @@ public record ComposeFile(
     Set<String> named = new LinkedHashSet<>();
     for (YamlNode.Text name : settings.list(CLIENTS)) {
       if (!services.contains(name.value())) {
-        throw name.wrong(
-            "unknown service '" + name.value() + "'" + NearestName.choice(name.value(), services));
+        throw name.error(
+            "unknown service '"
+                + name.value()
+                + "'"
+                + NearestName.hintWithChoices(name.value(), services));
       }
       named.add(name.value());
     }
@@ -227,7 +234,7 @@ public record ComposeFile(
 
   private static Variables variables(Path directory, List<String> arguments, Warnings warnings)
       throws IOException {
-    Map<String, String> given = new LinkedHashMap<>();
+    Map<String, String> overrides = new LinkedHashMap<>();
     for (String argument : arguments) {
       String[] parts = argument.split("=", 2);
       if (parts.length < 2) {
@@ -235,23 +242,23 @@ public record ComposeFile(
             "arguments",
             "'" + argument + "' must have the form NAME=value, for example IMAGE_TAG=v2");
       }
-      given.put(parts[0], parts[1]);
+      overrides.put(parts[0], parts[1]);
     }
-    Variables variables = new Variables(given, warnings).over(System.getenv());
-    Path beside = directory.resolve(".env");
-    return Files.isRegularFile(beside)
-        ? variables.over(EnvFile.read(beside, variables))
+    Variables variables = new Variables(overrides, warnings).withDefaults(System.getenv());
+    Path envFile = directory.resolve(".env");
+    return Files.isRegularFile(envFile)
+        ? variables.withDefaults(EnvFile.read(envFile, variables))
         : variables;
   }
 
   /** Returns the top-level mapping {@code key}, which may be missing or null. */
   static YamlNode.Mapping section(YamlNode.Mapping content, String key) {
     return content.value(key).orElse(null) instanceof YamlNode.Text text && text.value().isEmpty()
-        ? new YamlNode.Mapping(text.where(), Map.of())
-        : content.within(key, List.of());
+        ? new YamlNode.Mapping(text.location(), Map.of())
+        : content.childMapping(key, List.of());
   }
 
-  private static YamlNode.Mapping interpolated(
+  private static YamlNode.Mapping interpolatedSection(
       YamlNode.Mapping content, String key, Variables variables) {
     return variables.interpolate(section(content, key)).mapping("'" + key + "'", List.of());
   }
@@ -259,17 +266,19 @@ public record ComposeFile(
   private static Map<String, Integer> ports(YamlNode.Mapping settings) {
     Map<String, Integer> ports = new LinkedHashMap<>();
     settings
-        .within("ports", List.of())
+        .childMapping("ports", List.of())
         .texts()
         .forEach((name, port) -> ports.put(name, ContainerSettings.integer(port)));
     return ports;
   }
 
-  private static boolean isOn(YamlNode.Mapping service, Variables variables) {
+  private static boolean isActive(YamlNode.Mapping service, Variables variables) {
     List<String> profiles = service.list("profiles").stream().map(YamlNode.Text::value).toList();
-    List<String> on =
-        Arrays.asList(variables.values().getOrDefault(PROFILES, "").split("\\s*,\\s*"));
-    return profiles.isEmpty() || on.contains("*") || profiles.stream().anyMatch(on::contains);
+    List<String> activeProfiles =
+        Arrays.asList(variables.values().getOrDefault(PROFILES_VARIABLE, "").split("\\s*,\\s*"));
+    return profiles.isEmpty()
+        || activeProfiles.contains("*")
+        || profiles.stream().anyMatch(activeProfiles::contains);
   }
 
   /** Returns the services as one system under test. */
@@ -277,11 +286,13 @@ public record ComposeFile(
     Map<String, YamlNode.Entry> systemKeys = new LinkedHashMap<>(settings.entries());
     systemKeys.keySet().removeAll(List.of(SETUP_COMPLETE, CLIENTS));
     return new ComposedSystem(
-        SystemFile.spokenTo(path, name, new YamlNode.Mapping(settings.where(), systemKeys), loader),
-        SystemFile.spokenTo(path, name, new YamlNode.Mapping(settings.where(), Map.of()), loader),
+        SystemFile.fromEmbeddedKeys(
+            path, name, new YamlNode.Mapping(settings.location(), systemKeys), loader),
+        SystemFile.fromEmbeddedKeys(
+            path, name, new YamlNode.Mapping(settings.location(), Map.of()), loader),
         services,
         groups,
-        settings.value(SETUP_COMPLETE).map(ContainerSettings::isOn),
+        settings.value(SETUP_COMPLETE).map(ContainerSettings::isTrue),
         warnings);
   }
 
@@ -291,13 +302,13 @@ public record ComposeFile(
   }
 
   /** Returns whether the file configures how Faultline's clients talk to the nodes. */
-  public boolean isSpokenTo() {
-    return SystemFile.saysHowToSpeak(settings);
+  public boolean hasClientConfig() {
+    return SystemFile.declaresApi(settings);
   }
 
   /** Returns the file's default scenario options, if it has any. */
-  public Optional<YamlNode> run() {
-    return SystemFile.run(settings);
+  public Optional<YamlNode> scenarioDefaults() {
+    return SystemFile.runDefaults(settings);
   }
 
   /** Infers which services are nodes, that is, targets of fault injection. */

@@ -12,7 +12,7 @@ import java.util.Map;
 final class ComposeKeys {
 
   /** Keys that {@link ServiceReader} reads. */
-  private static final List<String> READ =
+  private static final List<String> SUPPORTED =
       List.of(
           "image",
           "pull_policy",
@@ -60,24 +60,24 @@ final class ComposeKeys {
    * Unsupported keys that cannot be ignored without changing the system, each with advice for the
    * user.
    */
-  private static final Map<String, String> REFUSED = new LinkedHashMap<>();
+  private static final Map<String, String> REJECTED = new LinkedHashMap<>();
 
   static {
-    REFUSED.put(
+    REJECTED.put(
         "dns", "services resolve only each other's names; add other names with 'extra_hosts'");
-    REFUSED.put("ipc", "services cannot share an IPC namespace; remove the key");
-    REFUSED.put("mac_address", "each run assigns its own addresses; remove the key");
-    REFUSED.put("network_mode", "network faults require the run's own network; remove the key");
-    REFUSED.put("pid", "services cannot share a PID namespace; remove the key");
-    REFUSED.put("post_start", "run the command from the entry point, or as a first_ test command");
-    REFUSED.put("volumes_from", "mount a named volume in both services instead");
+    REJECTED.put("ipc", "services cannot share an IPC namespace; remove the key");
+    REJECTED.put("mac_address", "each run assigns its own addresses; remove the key");
+    REJECTED.put("network_mode", "network faults require the run's own network; remove the key");
+    REJECTED.put("pid", "services cannot share a PID namespace; remove the key");
+    REJECTED.put("post_start", "run the command from the entry point, or as a first_ test command");
+    REJECTED.put("volumes_from", "mount a named volume in both services instead");
   }
 
   private ComposeKeys() {}
 
   /** Returns all keys that are supported or ignored. */
   static List<String> known() {
-    List<String> known = new ArrayList<>(READ);
+    List<String> known = new ArrayList<>(SUPPORTED);
     known.addAll(IGNORED);
     known.addAll(ContainerSettings.keys());
     return known;
@@ -93,14 +93,14 @@ final class ComposeKeys {
     for (Map.Entry<String, YamlNode.Entry> entry : service.entries().entrySet()) {
       String key = entry.getKey();
       if (IGNORED.contains(key)) {
-        warnings.ignore(entry.getValue().where(), key);
+        warnings.ignore(entry.getValue().location(), key);
       }
       if (known.contains(key) || key.startsWith("x-")) {
         continue;
       }
-      String remedy = REFUSED.get(key);
+      String remedy = REJECTED.get(key);
       throw new UserError(
-          entry.getValue().where(),
+          entry.getValue().location(),
           remedy == null
               ? "unsupported service key '" + key + "'" + NearestName.hint(key, known)
               : "'" + key + "' is not supported: " + remedy);

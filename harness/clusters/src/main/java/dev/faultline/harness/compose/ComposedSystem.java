@@ -3,7 +3,7 @@ package dev.faultline.harness.compose;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.system.ContainerImage;
-import dev.faultline.harness.system.DrivenSystem;
+import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
@@ -32,30 +32,30 @@ import java.util.stream.Stream;
  * A system under test whose containers are defined by a Compose file.
  *
  * @param delegate supplies the clients and probes for the nodes, as far as the file configures them
- * @param supporting supplies the probes for the nodes that get no clients
+ * @param supportingSystem supplies the probes for the nodes that get no clients
  * @param services the containers by name, in file order
  * @param groups the services that these containers are replicas of
  * @param awaitsSetup the file's {@code setup-complete} key, if it has one
  * @param warnings messages about settings in the file that have no effect
  */
 public record ComposedSystem(
-    DrivenSystem delegate,
-    DrivenSystem supporting,
+    DriverBackedSystem delegate,
+    DriverBackedSystem supportingSystem,
     Map<String, Service> services,
     List<ServiceGroup> groups,
     Optional<Boolean> awaitsSetup,
     List<String> warnings)
-    implements DrivenSystem {
+    implements DriverBackedSystem {
 
   /**
    * Returns whether a service will report {@code setup_complete}. Blocks.
    *
-   * @param withCommands the names of the services that contain test commands
+   * @param servicesWithCommands the names of the services that contain test commands
    */
-  public SetupSignal setupSignal(List<String> withCommands) {
+  public SetupSignal setupSignal(List<String> servicesWithCommands) {
     return awaitsSetup
         .map(awaits -> awaits ? SetupSignal.REQUIRED : SetupSignal.UNLIKELY)
-        .orElseGet(() -> SetupSignal.infer(services.values(), withCommands));
+        .orElseGet(() -> SetupSignal.infer(services.values(), servicesWithCommands));
   }
 
   /**
@@ -69,10 +69,10 @@ public record ComposedSystem(
       return services;
     }
     String image = options.image().get();
-    Map<String, Service> others = new LinkedHashMap<>();
+    Map<String, Service> updated = new LinkedHashMap<>();
     services.forEach((name, service) ->
-        others.put(name, service.hasRepositoryOf(image) ? service.of(image) : service));
-    if (others.equals(services)
+        updated.put(name, service.hasRepositoryOf(image) ? service.of(image) : service));
+    if (updated.equals(services)
         && services.values().stream()
             .noneMatch(service -> service.image().reference().equals(image))) {
       throw new UserError(
@@ -87,7 +87,7 @@ public record ComposedSystem(
                           .distinct()
                           .toList())));
     }
-    return others;
+    return updated;
   }
 
   @Override
@@ -111,12 +111,12 @@ public record ComposedSystem(
   }
 
   @Override
-  public DrivenSystem with(SystemDriver other) {
+  public DriverBackedSystem with(SystemDriver other) {
     return withDelegate(delegate.with(other));
   }
 
-  private ComposedSystem withDelegate(DrivenSystem other) {
-    return new ComposedSystem(other, supporting, services, groups, awaitsSetup, warnings);
+  private ComposedSystem withDelegate(DriverBackedSystem other) {
+    return new ComposedSystem(other, supportingSystem, services, groups, awaitsSetup, warnings);
   }
 
   /** Returns the service of which {@code container} is a replica. */
@@ -148,13 +148,13 @@ public record ComposedSystem(
         List<String> uses =
             Stream.concat(replicas.stream(), dependencies.stream())
                 .filter(nodes::contains)
-                .map(node -> groupOf(node).target())
+                .map(node -> groupOf(node).faultTargetName())
                 .distinct()
                 .toList();
         boolean reportsLeader = replicas.equals(clients) && reportsStatus();
         List<String> faults =
             group.hasClients() ? faults().stream().map(FaultProvider::name).toList() : List.of();
-        roles.add(new Role(group.target(), replicas, uses, reportsLeader, faults));
+        roles.add(new Role(group.faultTargetName(), replicas, uses, reportsLeader, faults));
       }
     }
     return new Roles(nodes, roles, clients, true);
@@ -162,7 +162,7 @@ public record ComposedSystem(
 
   @Override
   public SystemUnderTest systemOf(String node) {
-    return groupOf(node).hasClients() ? this : withDelegate(supporting);
+    return groupOf(node).hasClients() ? this : withDelegate(supportingSystem);
   }
 
   /** The setup steps run for the nodes that get clients, once all services have been started. */
@@ -204,7 +204,7 @@ public record ComposedSystem(
 
   @Override
   public Optional<String> version(Map<String, InetSocketAddress> endpoints) throws Exception {
-    return delegate.version(ofClientNodes(endpoints));
+    return delegate.version(filterClientNodes(endpoints));
   }
 
   /**

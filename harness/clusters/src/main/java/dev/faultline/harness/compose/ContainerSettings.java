@@ -26,71 +26,82 @@ import java.util.regex.Pattern;
 final class ContainerSettings {
 
   private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([kmgt]?)i?b?");
-  private static final Pattern TIME = Pattern.compile("(\\d+(?:\\.\\d+)?)(ns|us|ms|s|m|h)");
-  private static final List<String> CHECK_KINDS = List.of("CMD", "CMD-SHELL", "NONE");
+  private static final Pattern DURATION = Pattern.compile("(\\d+(?:\\.\\d+)?)(ns|us|ms|s|m|h)");
+  private static final List<String> HEALTH_CHECK_KINDS = List.of("CMD", "CMD-SHELL", "NONE");
 
   /**
    * For each key, a parser that turns its value into a modification of the create-container
    * command.
    */
-  private static final Map<String, Function<YamlNode, Consumer<CreateContainerCmd>>> KEYS =
+  private static final Map<String, Function<YamlNode, Consumer<CreateContainerCmd>>> PARSERS =
       new LinkedHashMap<>();
 
   static {
-    KEYS.put("user", text(CreateContainerCmd::withUser));
-    KEYS.put("working_dir", text(CreateContainerCmd::withWorkingDir));
-    KEYS.put("stop_signal", text(CreateContainerCmd::withStopSignal));
-    KEYS.put("tty", flag(CreateContainerCmd::withTty));
-    KEYS.put("stdin_open", flag(CreateContainerCmd::withStdinOpen));
-    KEYS.put(
+    PARSERS.put("user", textSetting(CreateContainerCmd::withUser));
+    PARSERS.put("working_dir", textSetting(CreateContainerCmd::withWorkingDir));
+    PARSERS.put("stop_signal", textSetting(CreateContainerCmd::withStopSignal));
+    PARSERS.put("tty", flagSetting(CreateContainerCmd::withTty));
+    PARSERS.put("stdin_open", flagSetting(CreateContainerCmd::withStdinOpen));
+    PARSERS.put(
         "healthcheck",
         value -> {
           HealthCheck check = healthCheck(value);
           return create -> create.withHealthcheck(check);
         });
-    KEYS.put(
+    PARSERS.put(
         "labels",
         value -> {
-          Map<String, String> labels = pairs(value);
+          Map<String, String> labels = stringMap(value);
           return create -> {
             Map<String, String> all = new LinkedHashMap<>(labels);
             all.putAll(Objects.requireNonNullElse(create.getLabels(), Map.of()));
             create.withLabels(all);
           };
         });
-    KEYS.put("group_add", host((value, host) -> host.withGroupAdd(words("group_add", value))));
-    KEYS.put("cap_add", host((value, host) -> host.withCapAdd(capabilities("cap_add", value))));
-    KEYS.put("cap_drop", host((value, host) -> host.withCapDrop(capabilities("cap_drop", value))));
-    KEYS.put(
-        "security_opt", host((value, host) -> host.withSecurityOpts(words("security_opt", value))));
-    KEYS.put("privileged", host((value, host) -> host.withPrivileged(isOn(value))));
-    KEYS.put("read_only", host((value, host) -> host.withReadonlyRootfs(isOn(value))));
-    KEYS.put("init", host((value, host) -> host.withInit(isOn(value))));
-    KEYS.put("shm_size", host((value, host) -> host.withShmSize(bytes(value))));
-    KEYS.put("mem_limit", host((value, host) -> host.withMemory(bytes(value))));
-    KEYS.put(
+    PARSERS.put(
+        "group_add",
+        hostSetting((value, host) -> host.withGroupAdd(stringList("group_add", value))));
+    PARSERS.put(
+        "cap_add", hostSetting((value, host) -> host.withCapAdd(capabilities("cap_add", value))));
+    PARSERS.put(
+        "cap_drop",
+        hostSetting((value, host) -> host.withCapDrop(capabilities("cap_drop", value))));
+    PARSERS.put(
+        "security_opt",
+        hostSetting((value, host) -> host.withSecurityOpts(stringList("security_opt", value))));
+    PARSERS.put("privileged", hostSetting((value, host) -> host.withPrivileged(isTrue(value))));
+    PARSERS.put("read_only", hostSetting((value, host) -> host.withReadonlyRootfs(isTrue(value))));
+    PARSERS.put("init", hostSetting((value, host) -> host.withInit(isTrue(value))));
+    PARSERS.put("shm_size", hostSetting((value, host) -> host.withShmSize(bytes(value))));
+    PARSERS.put("mem_limit", hostSetting((value, host) -> host.withMemory(bytes(value))));
+    PARSERS.put(
         "memswap_limit",
-        host((value, host) ->
-            host.withMemorySwap(plain(value).value().equals("-1") ? -1 : bytes(value))));
-    KEYS.put("mem_reservation", host((value, host) -> host.withMemoryReservation(bytes(value))));
-    KEYS.put(
-        "mem_swappiness", host((value, host) -> host.withMemorySwappiness((long) number(value))));
-    KEYS.put("cpu_shares", host((value, host) -> host.withCpuShares(integer(value))));
-    KEYS.put("cpu_period", host((value, host) -> host.withCpuPeriod((long) number(value))));
-    KEYS.put("cpu_quota", host((value, host) -> host.withCpuQuota((long) number(value))));
-    KEYS.put("sysctls", host((value, host) -> host.withSysctls(containerSysctls(value))));
-    KEYS.put(
+        hostSetting((value, host) ->
+            host.withMemorySwap(scalar(value).value().equals("-1") ? -1 : bytes(value))));
+    PARSERS.put(
+        "mem_reservation", hostSetting((value, host) -> host.withMemoryReservation(bytes(value))));
+    PARSERS.put(
+        "mem_swappiness",
+        hostSetting((value, host) -> host.withMemorySwappiness((long) number(value))));
+    PARSERS.put("cpu_shares", hostSetting((value, host) -> host.withCpuShares(integer(value))));
+    PARSERS.put(
+        "cpu_period", hostSetting((value, host) -> host.withCpuPeriod((long) number(value))));
+    PARSERS.put("cpu_quota", hostSetting((value, host) -> host.withCpuQuota((long) number(value))));
+    PARSERS.put("sysctls", hostSetting((value, host) -> host.withSysctls(containerSysctls(value))));
+    PARSERS.put(
         "runtime",
-        host(
-            (value, host) -> host.withRuntime(plain(value).choice(List.of("runc"), word -> word))));
-    KEYS.put("pids_limit", host((value, host) -> host.withPidsLimit((long) number(value))));
-    KEYS.put("cpus", host((value, host) -> host.withNanoCPUs(Math.round(number(value) * 1e9))));
-    KEYS.put("ulimits", host((value, host) -> host.withUlimits(ulimits(value))));
-    KEYS.put("tmpfs", host((value, host) -> host.withTmpFs(tmpfs(value))));
-    KEYS.put(
+        hostSetting((value, host) ->
+            host.withRuntime(scalar(value).choice(List.of("runc"), item -> item))));
+    PARSERS.put(
+        "pids_limit", hostSetting((value, host) -> host.withPidsLimit((long) number(value))));
+    PARSERS.put(
+        "cpus", hostSetting((value, host) -> host.withNanoCPUs(Math.round(number(value) * 1e9))));
+    PARSERS.put("ulimits", hostSetting((value, host) -> host.withUlimits(ulimits(value))));
+    PARSERS.put("tmpfs", hostSetting((value, host) -> host.withTmpFs(tmpfs(value))));
+    PARSERS.put(
         "stop_grace_period",
         value -> {
-          int seconds = Math.toIntExact(time(value).toSeconds());
+          int seconds = Math.toIntExact(duration(value).toSeconds());
           return create -> create.withStopTimeout(seconds);
         });
   }
@@ -106,7 +117,7 @@ final class ContainerSettings {
   private ContainerSettings() {}
 
   static Set<String> keys() {
-    return KEYS.keySet();
+    return PARSERS.keySet();
   }
 
   /**
@@ -115,27 +126,27 @@ final class ContainerSettings {
   static Consumer<CreateContainerCmd> of(YamlNode.Mapping service, Warnings warnings) {
     // Engines before version 25 do not know this setting.
     service
-        .within("healthcheck", List.of())
+        .childMapping("healthcheck", List.of())
         .value("start_interval")
-        .ifPresent(value -> warnings.ignore(value.where(), "healthcheck.start_interval"));
+        .ifPresent(value -> warnings.ignore(value.location(), "healthcheck.start_interval"));
     List<Consumer<CreateContainerCmd>> all = new ArrayList<>();
-    KEYS.forEach((key, reader) -> service.value(key).map(reader).ifPresent(all::add));
+    PARSERS.forEach((key, reader) -> service.value(key).map(reader).ifPresent(all::add));
     return create -> all.forEach(setting -> setting.accept(create));
   }
 
-  private static Function<YamlNode, Consumer<CreateContainerCmd>> text(TextSetting setting) {
+  private static Function<YamlNode, Consumer<CreateContainerCmd>> textSetting(TextSetting setting) {
     return value -> {
-      String text = plain(value).value();
+      String text = scalar(value).value();
       return create -> setting.set(create, text);
     };
   }
 
-  private static Function<YamlNode, Consumer<CreateContainerCmd>> flag(
+  private static Function<YamlNode, Consumer<CreateContainerCmd>> flagSetting(
       BiFunction<CreateContainerCmd, Boolean, CreateContainerCmd> setting) {
     return value -> {
-      boolean isOn = isOn(value);
+      boolean isTrue = isTrue(value);
       return create -> {
-        var unused = setting.apply(create, isOn);
+        var unused = setting.apply(create, isTrue);
       };
     };
   }
@@ -144,29 +155,29 @@ final class ContainerSettings {
    * Returns the parser for a host setting. It first applies the value to a scratch configuration,
    * so that errors are reported while the file is read.
    */
-  private static Function<YamlNode, Consumer<CreateContainerCmd>> host(HostSetting setting) {
+  private static Function<YamlNode, Consumer<CreateContainerCmd>> hostSetting(HostSetting setting) {
     return value -> {
       setting.set(value, HostConfig.newHostConfig());
       return create -> setting.set(value, Objects.requireNonNull(create.getHostConfig()));
     };
   }
 
-  static YamlNode.Text plain(YamlNode value) {
+  static YamlNode.Text scalar(YamlNode value) {
     if (value instanceof YamlNode.Text text) {
       return text;
     }
-    throw value.wrong("expected a single value, not a list or mapping");
+    throw value.error("expected a single value, not a list or mapping");
   }
 
   /** Returns the elements of a list. A scalar is treated as a list of one element. */
-  static List<String> words(String key, YamlNode value) {
+  static List<String> stringList(String key, YamlNode value) {
     return new YamlNode.Mapping(
-            value.where(), Map.of(key, new YamlNode.Entry(value.where(), value)))
+            value.location(), Map.of(key, new YamlNode.Entry(value.location(), value)))
         .list(key).stream().map(YamlNode.Text::value).toList();
   }
 
   /** Returns the entries of a mapping of scalars, as a mutable map. */
-  static Map<String, String> pairs(YamlNode value) {
+  static Map<String, String> stringMap(YamlNode value) {
     Map<String, String> pairs = new LinkedHashMap<>();
     value.mapping("this", List.of()).texts().forEach((name, text) -> pairs.put(name, text.value()));
     return pairs;
@@ -179,76 +190,76 @@ final class ContainerSettings {
 
   /** The engine refuses parameters that are not namespaced, so none can affect the host. */
   private static Map<String, String> containerSysctls(YamlNode value) {
-    Map<String, String> sysctls = pairs(value);
+    Map<String, String> sysctls = stringMap(value);
     sysctls.keySet().removeIf(ContainerSettings::isNetworkSysctl);
     return sysctls;
   }
 
   private static Capability[] capabilities(String key, YamlNode value) {
     List<Capability> all = new ArrayList<>();
-    for (String word : words(key, value)) {
+    for (String item : stringList(key, value)) {
       try {
-        all.add(Capability.valueOf(word.toUpperCase(Locale.ROOT).replaceFirst("^CAP_", "")));
+        all.add(Capability.valueOf(item.toUpperCase(Locale.ROOT).replaceFirst("^CAP_", "")));
       } catch (IllegalArgumentException unused) {
-        throw value.wrong("'" + word + "' is not a known Linux capability, such as NET_ADMIN");
+        throw value.error("'" + item + "' is not a known Linux capability, such as NET_ADMIN");
       }
     }
     return all.toArray(Capability[]::new);
   }
 
-  static boolean isOn(YamlNode value) {
-    return switch (plain(value).value().toLowerCase(Locale.ROOT)) {
+  static boolean isTrue(YamlNode value) {
+    return switch (scalar(value).value().toLowerCase(Locale.ROOT)) {
       case "true", "yes", "y", "on" -> true;
       case "false", "no", "n", "off", "" -> false;
       default ->
-          throw value.wrong("'" + plain(value).value() + "' is not a boolean; use true or false");
+          throw value.error("'" + scalar(value).value() + "' is not a boolean; use true or false");
     };
   }
 
   static double number(YamlNode value) {
     try {
-      return Double.parseDouble(plain(value).value());
+      return Double.parseDouble(scalar(value).value());
     } catch (NumberFormatException unused) {
-      throw value.wrong("'" + plain(value).value() + "' is not a number");
+      throw value.error("'" + scalar(value).value() + "' is not a number");
     }
   }
 
   static int integer(YamlNode value) {
     double number = number(value);
     if (number != (int) number) {
-      throw value.wrong("'" + plain(value).value() + "' is not a whole number");
+      throw value.error("'" + scalar(value).value() + "' is not a whole number");
     }
     return (int) number;
   }
 
   /** Parses permission bits: octal after {@code 0} or {@code 0o} as in YAML, otherwise decimal. */
   static int fileMode(YamlNode value) {
-    String text = plain(value).value();
+    String text = scalar(value).value();
     return text.matches("0o?[0-7]{1,4}")
         ? Integer.parseInt(text.replace("o", ""), 8)
         : integer(value);
   }
 
   static long bytes(YamlNode value) {
-    Matcher parts = SIZE.matcher(plain(value).value().toLowerCase(Locale.ROOT).strip());
+    Matcher parts = SIZE.matcher(scalar(value).value().toLowerCase(Locale.ROOT).strip());
     if (!parts.matches()) {
-      throw value.wrong(
-          "'" + plain(value).value() + "' is not a valid size; write it like 64m or 1gb");
+      throw value.error(
+          "'" + scalar(value).value() + "' is not a valid size; write it like 64m or 1gb");
     }
     int power = "bkmgt".indexOf(parts.group(2));
     return Math.round(Double.parseDouble(parts.group(1)) * (1L << (10 * Math.max(0, power))));
   }
 
   /** Parses a duration such as {@code 1m30s}. */
-  static Duration time(YamlNode value) {
-    String text = plain(value).value().strip();
+  static Duration duration(YamlNode value) {
+    String text = scalar(value).value().strip();
     if (text.equals("0")) {
       return Duration.ZERO;
     }
-    List<MatchResult> parts = TIME.matcher(text).results().toList();
+    List<MatchResult> parts = DURATION.matcher(text).results().toList();
     if (parts.isEmpty()
         || parts.stream().mapToInt(part -> part.group().length()).sum() != text.length()) {
-      throw value.wrong("'" + text + "' is not a valid duration; write it like 10s or 1m30s");
+      throw value.error("'" + text + "' is not a valid duration; write it like 10s or 1m30s");
     }
     double nanos = 0;
     for (MatchResult part : parts) {
@@ -275,17 +286,18 @@ final class ContainerSettings {
           if (limit.value() instanceof YamlNode.Text text) {
             limits.add(new Ulimit(name, (long) number(text), (long) number(text)));
           } else {
-            YamlNode.Mapping both = limit.value().mapping("a limit", List.of("soft", "hard"));
+            YamlNode.Mapping softAndHard =
+                limit.value().mapping("a limit", List.of("soft", "hard"));
             limits.add(
                 new Ulimit(
                     name,
                     (long)
                         number(
-                            both.required(
+                            softAndHard.required(
                                 "soft", "a ulimit needs both soft and hard, or a single number")),
                     (long)
                         number(
-                            both.required(
+                            softAndHard.required(
                                 "hard", "a ulimit needs both soft and hard, or a single number"))));
           }
         });
@@ -293,13 +305,13 @@ final class ContainerSettings {
   }
 
   private static Map<String, String> tmpfs(YamlNode value) {
-    Map<String, String> places = new LinkedHashMap<>();
-    for (String word : words("tmpfs", value)) {
-      int colon = word.indexOf(':');
-      places.put(
-          colon < 0 ? word : word.substring(0, colon), colon < 0 ? "" : word.substring(colon + 1));
+    Map<String, String> mounts = new LinkedHashMap<>();
+    for (String item : stringList("tmpfs", value)) {
+      int colon = item.indexOf(':');
+      mounts.put(
+          colon < 0 ? item : item.substring(0, colon), colon < 0 ? "" : item.substring(colon + 1));
     }
-    return places;
+    return mounts;
   }
 
   private static HealthCheck healthCheck(YamlNode value) {
@@ -315,24 +327,26 @@ final class ContainerSettings {
                 "start_interval",
                 "disable"));
     HealthCheck check = new HealthCheck();
-    if (config.value("disable").filter(ContainerSettings::isOn).isPresent()) {
+    if (config.value("disable").filter(ContainerSettings::isTrue).isPresent()) {
       return check.withTest(List.of("NONE"));
     }
     Optional<YamlNode> test = config.value("test");
     if (test.isPresent() && test.get() instanceof YamlNode.Text(String unused, String command)) {
       check.withTest(List.of("CMD-SHELL", command));
     } else if (test.isPresent()) {
-      List<String> words = words("test", test.get());
-      if (words.isEmpty() || !CHECK_KINDS.contains(words.getFirst())) {
+      List<String> arguments = stringList("test", test.get());
+      if (arguments.isEmpty() || !HEALTH_CHECK_KINDS.contains(arguments.getFirst())) {
         throw test.get()
-            .wrong("a health check list must start with one of " + String.join(", ", CHECK_KINDS));
+            .error(
+                "a health check list must start with one of "
+                    + String.join(", ", HEALTH_CHECK_KINDS));
       }
-      check.withTest(words);
+      check.withTest(arguments);
     }
-    config.value("interval").ifPresent(time -> check.withInterval(time(time).toNanos()));
-    config.value("timeout").ifPresent(time -> check.withTimeout(time(time).toNanos()));
-    config.value("start_period").ifPresent(time -> check.withStartPeriod(time(time).toNanos()));
-    config.value("retries").ifPresent(times -> check.withRetries((int) number(times)));
+    config.value("interval").ifPresent(time -> check.withInterval(duration(time).toNanos()));
+    config.value("timeout").ifPresent(time -> check.withTimeout(duration(time).toNanos()));
+    config.value("start_period").ifPresent(time -> check.withStartPeriod(duration(time).toNanos()));
+    config.value("retries").ifPresent(retries -> check.withRetries((int) number(retries)));
     return check;
   }
 }

@@ -21,17 +21,17 @@ record Dependencies(Map<String, List<String>> containers, Set<String> inactive, 
 
   /** Returns the containers that a service waits for, and the state that each must reach. */
   Map<String, Milestone> of(String service, YamlNode.Mapping config) {
-    Map<String, Milestone> after = new LinkedHashMap<>();
+    Map<String, Milestone> dependencies = new LinkedHashMap<>();
     for (YamlNode.Text link : config.list("links")) {
       if (link.value().contains(":")) {
-        throw link.wrong(
+        throw link.error(
             "link aliases are not supported; use 'aliases' under the linked service's 'networks'");
       }
-      containersOf(service, link.value(), link.where())
-          .forEach(container -> after.put(container, Milestone.STARTED));
+      containersOf(service, link.value(), link.location())
+          .forEach(container -> dependencies.put(container, Milestone.STARTED));
     }
     config
-        .within("depends_on", List.of())
+        .childMapping("depends_on", List.of())
         .entries()
         .forEach((other, entry) -> {
           // 'restart' applies only to the command 'docker compose restart'.
@@ -44,22 +44,22 @@ record Dependencies(Map<String, List<String>> containers, Set<String> inactive, 
           Milestone milestone =
               settings
                   .text("condition")
-                  .map(text -> text.choice(List.of(Milestone.values()), Dependencies::word))
+                  .map(text -> text.choice(List.of(Milestone.values()), Dependencies::label))
                   .orElse(Milestone.STARTED);
           if (!inactive.contains(other)
-              || settings.value("required").map(ContainerSettings::isOn).orElse(true)) {
-            containersOf(service, other, entry.where())
-                .forEach(container -> after.put(container, milestone));
+              || settings.value("required").map(ContainerSettings::isTrue).orElse(true)) {
+            containersOf(service, other, entry.location())
+                .forEach(container -> dependencies.put(container, milestone));
           }
         });
-    return after;
+    return dependencies;
   }
 
-  private List<String> containersOf(String service, String dependency, String where) {
+  private List<String> containersOf(String service, String dependency, String location) {
     List<String> names = containers.get(dependency);
     if (names == null) {
       throw new UserError(
-          where,
+          location,
           "%s depends on '%s', which %s"
               .formatted(
                   service,
@@ -72,7 +72,7 @@ record Dependencies(Map<String, List<String>> containers, Set<String> inactive, 
     return names;
   }
 
-  private static String word(Milestone milestone) {
+  private static String label(Milestone milestone) {
     return switch (milestone) {
       case STARTED -> "service_started";
       case HEALTHY -> "service_healthy";
@@ -81,14 +81,14 @@ record Dependencies(Map<String, List<String>> containers, Set<String> inactive, 
   }
 
   /** Returns whether {@code container} depends on itself, directly or through others. */
-  static boolean isInCycle(String container, Map<String, Service> all) {
-    return waitsFor(container, container, all, new HashSet<>());
+  static boolean isInCycle(String container, Map<String, Service> services) {
+    return waitsFor(container, container, services, new HashSet<>());
   }
 
   private static boolean waitsFor(
-      String container, String wanted, Map<String, Service> all, Set<String> seen) {
-    return Objects.requireNonNull(all.get(container)).startsAfter().keySet().stream()
+      String container, String target, Map<String, Service> services, Set<String> seen) {
+    return Objects.requireNonNull(services.get(container)).startsAfter().keySet().stream()
         .anyMatch(other ->
-            other.equals(wanted) || (seen.add(other) && waitsFor(other, wanted, all, seen)));
+            other.equals(target) || (seen.add(other) && waitsFor(other, target, services, seen)));
   }
 }

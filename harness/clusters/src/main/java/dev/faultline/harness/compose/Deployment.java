@@ -20,7 +20,7 @@ record Deployment(int replicas, RestartPolicy restart, Map<String, YamlNode.Entr
 
   static Deployment read(YamlNode.Mapping service, Warnings warnings) {
     YamlNode.Mapping deploy =
-        warnings.checkWithin(
+        warnings.checkChild(
             service,
             "deploy",
             List.of("replicas", "restart_policy", "resources"),
@@ -40,26 +40,26 @@ record Deployment(int replicas, RestartPolicy restart, Map<String, YamlNode.Entr
   }
 
   private static int replicas(YamlNode.Mapping service, YamlNode.Mapping deploy) {
-    Optional<YamlNode> written = deploy.value("replicas").or(() -> service.value("scale"));
-    if (written.isEmpty()) {
+    Optional<YamlNode> configured = deploy.value("replicas").or(() -> service.value("scale"));
+    if (configured.isEmpty()) {
       return 1;
     }
-    int replicas = ContainerSettings.integer(written.get());
+    int replicas = ContainerSettings.integer(configured.get());
     if (replicas < 0 || replicas > MAX_REPLICAS) {
-      throw written.get().wrong("the number of replicas must be from 0 to " + MAX_REPLICAS);
+      throw configured.get().error("the number of replicas must be from 0 to " + MAX_REPLICAS);
     }
     if (service.value("scale").map(ContainerSettings::integer).orElse(replicas) != replicas) {
-      throw written.get().wrong("'replicas' differs from 'scale'; remove one of them");
+      throw configured.get().error("'replicas' differs from 'scale'; remove one of them");
     }
     if (replicas > 1 && service.value("container_name").isPresent()) {
-      throw written.get().wrong("replicas cannot share a 'container_name'; remove that key");
+      throw configured.get().error("replicas cannot share a 'container_name'; remove that key");
     }
     return replicas;
   }
 
   private static RestartPolicy restartPolicy(YamlNode.Mapping deploy, Warnings warnings) {
     YamlNode.Mapping policy =
-        warnings.checkWithin(
+        warnings.checkChild(
             deploy,
             "deploy.restart_policy",
             List.of("condition", "delay", "max_attempts"),
@@ -67,7 +67,7 @@ record Deployment(int replicas, RestartPolicy restart, Map<String, YamlNode.Entr
     return new RestartPolicy(
         policy.text("condition").map(text -> condition(text, text.value())).orElse(Condition.ANY),
         policy.value("max_attempts").map(ContainerSettings::integer).orElse(0),
-        policy.value("delay").map(ContainerSettings::time).orElse(RestartPolicy.DEFAULT_DELAY));
+        policy.value("delay").map(ContainerSettings::duration).orElse(RestartPolicy.DEFAULT_DELAY));
   }
 
   private static RestartPolicy restart(YamlNode.Text text) {
@@ -75,36 +75,37 @@ record Deployment(int replicas, RestartPolicy restart, Map<String, YamlNode.Entr
     return new RestartPolicy(
         condition(text, parts[0]),
         parts.length == 2
-            ? ContainerSettings.integer(new YamlNode.Text(text.where(), parts[1]))
+            ? ContainerSettings.integer(new YamlNode.Text(text.location(), parts[1]))
             : 0,
         RestartPolicy.DEFAULT_DELAY);
   }
 
   /** Docker Compose accepts the words of either key in both. */
-  private static Condition condition(YamlNode.Text text, String word) {
-    return switch (word) {
+  private static Condition condition(YamlNode.Text text, String label) {
+    return switch (label) {
       case "no", "none", "false" -> Condition.NONE;
       case "on-failure" -> Condition.ON_FAILURE;
       case "always", "any", "unless-stopped" -> Condition.ANY;
       default ->
-          throw text.wrong(
-              text.notIn(List.of("no", "none", "on-failure", "always", "any", "unless-stopped")));
+          throw text.error(
+              text.invalidChoiceMessage(
+                  List.of("no", "none", "on-failure", "always", "any", "unless-stopped")));
     };
   }
 
   private static Map<String, YamlNode.Entry> limits(YamlNode.Mapping deploy, Warnings warnings) {
     YamlNode.Mapping resources =
-        warnings.checkWithin(
+        warnings.checkChild(
             deploy, "deploy.resources", List.of("limits", "reservations"), List.of());
     YamlNode.Mapping reservations =
-        warnings.checkWithin(
+        warnings.checkChild(
             resources,
             "deploy.resources.reservations",
             List.of("memory"),
             List.of("cpus", "devices", "generic_resources"));
     Map<String, YamlNode.Entry> limits = new LinkedHashMap<>();
     warnings
-        .checkWithin(
+        .checkChild(
             resources, "deploy.resources.limits", List.of("cpus", "memory", "pids"), List.of())
         .entries()
         .forEach((key, entry) ->

@@ -59,15 +59,15 @@ final class EnvFile {
         advance(skipped.end());
         continue;
       }
-      String where = file + ":" + line;
+      String location = file + ":" + line;
       if (!key.region(position, text.length()).lookingAt()) {
-        throw new UserError(where, "'" + restOfLine() + "' must have the form NAME=value");
+        throw new UserError(location, "'" + restOfLine() + "' must have the form NAME=value");
       }
       advance(key.end());
       String value =
           key.group(2) == null
               ? variables.values().get(key.group(1))
-              : value(variables.over(values), where);
+              : readValue(variables.withDefaults(values), location);
       if (value != null) {
         values.put(key.group(1), value);
       }
@@ -76,18 +76,18 @@ final class EnvFile {
   }
 
   /** Single-quoted text is literal. Double-quoted text has escapes, and is interpolated. */
-  private String value(Variables variables, String where) {
+  private String readValue(Variables variables, String location) {
     if (text.startsWith("'", position)) {
-      return quoted(where);
+      return readQuoted(location);
     }
     if (text.startsWith("\"", position)) {
       return variables.interpolate(
           ESCAPE
-              .matcher(quoted(where))
+              .matcher(readQuoted(location))
               .replaceAll(escape -> Matcher.quoteReplacement(unescape(escape.group(1)))),
-          where);
+          location);
     }
-    return variables.interpolate(restOfLine().split(" #", 2)[0].stripTrailing(), where);
+    return variables.interpolate(restOfLine().split(" #", 2)[0].stripTrailing(), location);
   }
 
   private static String unescape(String escape) {
@@ -99,7 +99,7 @@ final class EnvFile {
   }
 
   /** Reads up to the closing quote, which may be on a later line. Unescapes only that quote. */
-  private String quoted(String where) {
+  private String readQuoted(String location) {
     char quote = text.charAt(position);
     StringBuilder value = new StringBuilder();
     for (int i = position + 1; i < text.length(); i++) {
@@ -115,7 +115,7 @@ final class EnvFile {
         value.append(next);
       }
     }
-    throw new UserError(where, "this quote is never closed");
+    throw new UserError(location, "this quote is never closed");
   }
 
   private String restOfLine() {

@@ -21,9 +21,9 @@ record Isolation(boolean hostAccess, long maxCopyBytes) {
   /** Reads the settings of {@code service}. */
   static Isolation of(YamlNode.Mapping service) {
     YamlNode.Mapping settings =
-        service.within("x-faultline", List.of("host-access", "max-copy-size"));
+        service.childMapping("x-faultline", List.of("host-access", "max-copy-size"));
     return new Isolation(
-        settings.value("host-access").filter(ContainerSettings::isOn).isPresent(),
+        settings.value("host-access").filter(ContainerSettings::isTrue).isPresent(),
         settings
             .value("max-copy-size")
             .map(ContainerSettings::bytes)
@@ -41,7 +41,7 @@ record Isolation(boolean hostAccess, long maxCopyBytes) {
       return false;
     }
     if (!readOnly && !hostAccess) {
-      throw mount.wrong(
+      throw mount.error(
           (isSpecialFile(path) ? path + " is a socket, pipe or device" : path + " is a system path")
               + " and cannot be copied for the run. Mount it read-only, or allow the service to"
               + " change it by adding 'x-faultline: {host-access: true}' to the service");

@@ -39,7 +39,7 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
     String target =
         entry instanceof YamlNode.Mapping mapping
             ? mapping.required("target", "set it to the path inside the container").value()
-            : ShortSyntax.parse(ContainerSettings.plain(entry).value()).target();
+            : ShortSyntax.parse(ContainerSettings.scalar(entry).value()).target();
     return target.replaceFirst("(?<=.)/+$", "");
   }
 
@@ -47,14 +47,14 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
   static boolean isExternal(YamlNode.Mapping declared) {
     return declared
         .value("external")
-        .filter(value -> value instanceof YamlNode.Mapping || ContainerSettings.isOn(value))
+        .filter(value -> value instanceof YamlNode.Mapping || ContainerSettings.isTrue(value))
         .isPresent();
   }
 
   ServiceMount read(YamlNode entry, Isolation isolation) {
     return entry instanceof YamlNode.Mapping mapping
-        ? readLong(mapping, isolation)
-        : readShort(ContainerSettings.plain(entry), isolation);
+        ? readLongSyntax(mapping, isolation)
+        : readShortSyntax(ContainerSettings.scalar(entry), isolation);
   }
 
   ServiceMount readOnlyBind(YamlNode entry, Path path, String target, Isolation isolation) {
@@ -62,11 +62,11 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
     return mount(entry, source, target, true, Options.NONE, isolation);
   }
 
-  private ServiceMount readShort(YamlNode.Text entry, Isolation isolation) {
+  private ServiceMount readShortSyntax(YamlNode.Text entry, Isolation isolation) {
     ShortSyntax parts = ShortSyntax.parse(entry.value());
     String target = target(entry);
     if (!target.startsWith("/")) {
-      throw entry.wrong(
+      throw entry.error(
           "'%s' is not a valid mount; write it like data:/var/lib/data or ./conf:/etc/conf:ro"
               .formatted(entry.value()));
     }
@@ -78,30 +78,30 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
     List<String> modes = List.of(parts.mode().split(","));
     for (String mode : modes) {
       if (!List.of("", "ro", "rw", "nocopy").contains(mode)) {
-        warnings.ignore(entry.where(), "volumes mode '" + mode + "'");
+        warnings.ignore(entry.location(), "volumes mode '" + mode + "'");
       }
     }
     Options options = new Options("", modes.contains("nocopy"), 0, 0);
     return mount(entry, source, target, modes.contains("ro"), options, isolation);
   }
 
-  private ServiceMount readLong(YamlNode.Mapping entry, Isolation isolation) {
+  private ServiceMount readLongSyntax(YamlNode.Mapping entry, Isolation isolation) {
     warnings.check(
         entry,
         "volumes",
         List.of("type", "source", "target", "read_only", "bind", "volume", "tmpfs"),
         List.of("consistency"));
     YamlNode.Mapping bind =
-        warnings.checkWithin(
+        warnings.checkChild(
             entry,
             "volumes.bind",
             List.of("create_host_path"),
             List.of("propagation", "recursive", "selinux"));
     YamlNode.Mapping volume =
-        warnings.checkWithin(
+        warnings.checkChild(
             entry, "volumes.volume", List.of("nocopy", "subpath"), List.of("labels"));
     YamlNode.Mapping tmpfs =
-        warnings.checkWithin(entry, "volumes.tmpfs", List.of("size", "mode"), List.of());
+        warnings.checkChild(entry, "volumes.tmpfs", List.of("size", "mode"), List.of());
     String target = target(entry);
     YamlNode.Text type = entry.required("type", "set it to bind, volume or tmpfs");
     Source source =
@@ -114,18 +114,19 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
                   .text("source")
                   .map(name -> volume(entry, name.value()))
                   .orElse(new Source(Kind.ANONYMOUS_VOLUME, ""));
-          default -> throw type.wrong(type.notIn(List.of("bind", "volume", "tmpfs")));
+          default ->
+              throw type.error(type.invalidChoiceMessage(List.of("bind", "volume", "tmpfs")));
         };
-    boolean readOnly = entry.value("read_only").filter(ContainerSettings::isOn).isPresent();
+    boolean readOnly = entry.value("read_only").filter(ContainerSettings::isTrue).isPresent();
     if (source.kind() == Kind.HOST_PATH
-        && !bind.value("create_host_path").map(ContainerSettings::isOn).orElse(true)
+        && !bind.value("create_host_path").map(ContainerSettings::isTrue).orElse(true)
         && Files.notExists(Path.of(source.name()))) {
-      throw entry.wrong(source.name() + " does not exist, and 'create_host_path' is false");
+      throw entry.error(source.name() + " does not exist, and 'create_host_path' is false");
     }
     Options options =
         new Options(
             volume.text("subpath").map(text -> subpath(text, source)).orElse(""),
-            volume.value("nocopy").filter(ContainerSettings::isOn).isPresent(),
+            volume.value("nocopy").filter(ContainerSettings::isTrue).isPresent(),
             tmpfs.value("size").map(ContainerSettings::bytes).orElse(0L),
             tmpfs.value("mode").map(ContainerSettings::fileMode).orElse(0));
     return mount(entry, source, target, readOnly, options, isolation);
@@ -137,10 +138,10 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
   private static String subpath(YamlNode.Text text, Source source) {
     Path path = Path.of(text.value()).normalize();
     if (source.kind() != Kind.VOLUME) {
-      throw text.wrong("'subpath' is supported only for named volumes that the run creates");
+      throw text.error("'subpath' is supported only for named volumes that the run creates");
     }
     if (path.isAbsolute() || path.startsWith("..")) {
-      throw text.wrong("'subpath' must be a relative path within the volume");
+      throw text.error("'subpath' must be a relative path within the volume");
     }
     return path.toString();
   }
@@ -163,7 +164,7 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
   private Source volume(YamlNode entry, String name) {
     Map<String, YamlNode.Entry> declared = volumes.entries();
     if (!declared.containsKey(name)) {
-      throw entry.wrong(
+      throw entry.error(
           ("the volume '%s' is not declared under the top-level 'volumes'%s; a host path must"
                   + " start with ./ or /")
               .formatted(name, NearestName.hint(name, List.copyOf(declared.keySet()))));
@@ -177,7 +178,7 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
     volume
         .text("driver")
         .filter(driver -> !driver.value().equals("local"))
-        .ifPresent(driver -> warnings.ignore(driver.where(), "volumes.driver"));
+        .ifPresent(driver -> warnings.ignore(driver.location(), "volumes.driver"));
     if (isExternal(volume)) {
       // Older files write 'external: {name: NAME}'.
       YamlNode.Mapping named =
@@ -190,7 +191,7 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
       return new Source(Kind.VOLUME, name);
     }
     if (options.text("o").filter(flags -> flags.value().matches("(.*,)?r?bind(,.*)?")).isEmpty()) {
-      throw options.wrong(
+      throw options.error(
           "'driver_opts' is supported only for bind mounts (o: bind), which Faultline can copy."
               + " Remove it to give each run a new, empty volume");
     }
@@ -202,7 +203,7 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
     Path path = resolve(source);
     String name = String.valueOf(path.getFileName());
     if (Files.notExists(path) && name.matches(".+\\.\\w+") && Path.of(target).endsWith(name)) {
-      warnings.add(entry.where(), path + " does not exist, so an empty directory is mounted");
+      warnings.add(entry.location(), path + " does not exist, so an empty directory is mounted");
     }
     return new Source(Kind.HOST_PATH, path.toString());
   }
@@ -213,16 +214,16 @@ record MountReader(Path directory, YamlNode.Mapping volumes, Warnings warnings) 
         source.equals("~") || source.startsWith("~/")
             ? System.getProperty("user.home") + source.substring(1)
             : source;
-    return withoutLinks(directory.resolve(expanded).normalize());
+    return resolveSymlinks(directory.resolve(expanded).normalize());
   }
 
   /** Resolves symbolic links as far as the path exists, so that one directory has one name. */
-  private static Path withoutLinks(Path path) {
+  private static Path resolveSymlinks(Path path) {
     try {
       return path.toRealPath();
     } catch (IOException unused) {
       Path parent = path.getParent();
-      return parent == null ? path : withoutLinks(parent).resolve(parent.relativize(path));
+      return parent == null ? path : resolveSymlinks(parent).resolve(parent.relativize(path));
     }
   }
 }

@@ -29,7 +29,7 @@ final class NetworkReader {
   NetworkReader(String project, YamlNode.Mapping declared, Warnings warnings) {
     this.project = project;
     this.warnings = warnings;
-    networks.put(DEFAULT, new YamlNode.Mapping(declared.where(), Map.of()));
+    networks.put(DEFAULT, new YamlNode.Mapping(declared.location(), Map.of()));
     declared.entries().forEach((name, entry) -> networks.put(name, check(entry.value())));
   }
 
@@ -50,7 +50,7 @@ final class NetworkReader {
     network
         .text("driver")
         .filter(driver -> !driver.value().equals("bridge"))
-        .ifPresent(driver -> warnings.ignore(driver.where(), "networks.driver"));
+        .ifPresent(driver -> warnings.ignore(driver.location(), "networks.driver"));
     return network;
   }
 
@@ -63,63 +63,69 @@ final class NetworkReader {
   ServiceNetwork read(String service, String container, int replica, YamlNode.Mapping config) {
     Optional<String> hostName = config.text("hostname").map(YamlNode.Text::value);
     Optional<String> domainName = config.text("domainname").map(YamlNode.Text::value);
-    Set<String> everywhere = new LinkedHashSet<>(List.of(service));
-    everywhere.add(container);
-    everywhere.add(
+    Set<String> commonNames = new LinkedHashSet<>(List.of(service));
+    commonNames.add(container);
+    commonNames.add(
         config
             .text("container_name")
             .map(YamlNode.Text::value)
             .orElse(project + "-" + service + "-" + replica));
-    hostName.ifPresent(everywhere::add);
+    hostName.ifPresent(commonNames::add);
     hostName
         .flatMap(name -> domainName.map(domain -> name + "." + domain))
-        .ifPresent(everywhere::add);
+        .ifPresent(commonNames::add);
     Map<String, Set<String>> names = new LinkedHashMap<>();
     Optional<StaticAddress> address = Optional.empty();
     for (Map.Entry<String, YamlNode.Entry> entry :
-        config.within("networks", List.of()).entries().entrySet()) {
-      YamlNode.Mapping network = network(entry.getKey(), entry.getValue().where());
+        config.childMapping("networks", List.of()).entries().entrySet()) {
+      YamlNode.Mapping network = network(entry.getKey(), entry.getValue().location());
       YamlNode.Mapping attachment = attachment(entry.getValue().value());
-      Set<String> here = new LinkedHashSet<>(everywhere);
-      attachment.list("aliases").forEach(alias -> here.add(alias.value()));
-      names.put(entry.getKey(), here);
-      Optional<YamlNode.Text> written = attachment.text("ipv4_address");
-      if (written.isPresent()) {
-        address = Optional.of(reserve(written.get(), network));
+      Set<String> aliases = new LinkedHashSet<>(commonNames);
+      attachment.list("aliases").forEach(alias -> aliases.add(alias.value()));
+      names.put(entry.getKey(), aliases);
+      Optional<YamlNode.Text> configured = attachment.text("ipv4_address");
+      if (configured.isPresent()) {
+        address = Optional.of(reserve(configured.get(), network));
       }
     }
     if (names.isEmpty()) {
-      names.put(DEFAULT, everywhere);
+      names.put(DEFAULT, commonNames);
     }
-    names.forEach((network, here) ->
-        List.copyOf(here).forEach(name -> here.add(name + "." + dockerName(network))));
-    Map<String, String> sysctls = ContainerSettings.pairs(config.within("sysctls", List.of()));
+    names.forEach((network, aliases) ->
+        List.copyOf(aliases).forEach(name -> aliases.add(name + "." + dockerName(network))));
+    Map<String, String> sysctls =
+        ContainerSettings.stringMap(config.childMapping("sysctls", List.of()));
     sysctls.keySet().removeIf(name -> !ContainerSettings.isNetworkSysctl(name));
     return new ServiceNetwork(
-        hostName.orElse(container), domainName.orElse(""), names, hosts(config), sysctls, address);
+        hostName.orElse(container),
+        domainName.orElse(""),
+        names,
+        extraHosts(config),
+        sysctls,
+        address);
   }
 
-  private YamlNode.Mapping attachment(YamlNode written) {
-    if (written instanceof YamlNode.Mapping mapping) {
+  private YamlNode.Mapping attachment(YamlNode configured) {
+    if (configured instanceof YamlNode.Mapping mapping) {
       for (String key : List.of("ipv6_address", "link_local_ips", "mac_address")) {
         Optional<YamlNode> value = mapping.value(key);
         if (value.isPresent()) {
-          throw value.get().wrong("'" + key + "' is not supported; use 'ipv4_address' or a name");
+          throw value.get().error("'" + key + "' is not supported; use 'ipv4_address' or a name");
         }
       }
     }
     return warnings.check(
-        written,
+        configured,
         "networks",
         List.of("aliases", "ipv4_address"),
         List.of("driver_opts", "gw_priority", "interface_name", "priority"));
   }
 
-  private YamlNode.Mapping network(String name, String where) {
+  private YamlNode.Mapping network(String name, String location) {
     YamlNode.Mapping network = networks.get(name);
     if (network == null) {
       throw new UserError(
-          where,
+          location,
           "the network '%s' is not declared under the top-level 'networks'%s"
               .formatted(name, NearestName.hint(name, List.copyOf(networks.keySet()))));
     }
@@ -134,25 +140,26 @@ final class NetworkReader {
         .orElse(MountReader.isExternal(network) ? name : project + "_" + name);
   }
 
-  private StaticAddress reserve(YamlNode.Text written, YamlNode.Mapping network) {
+  private StaticAddress reserve(YamlNode.Text configured, YamlNode.Mapping network) {
     int address =
-        Subnet.address(written.value())
-            .orElseThrow(() -> written.wrong("'" + written.value() + "' is not an IPv4 address"));
+        Subnet.parseAddress(configured.value())
+            .orElseThrow(
+                () -> configured.error("'" + configured.value() + "' is not an IPv4 address"));
     Subnet subnet =
         subnets(network).stream()
             .filter(one -> one.isAssignable(address))
             .findFirst()
             .orElseThrow(() ->
-                written.wrong(
-                    written.value()
+                configured.error(
+                    configured.value()
                         + " is not a host address in a subnet of this network; declare the subnet"
                         + " with 'ipam: {config: [{subnet: ...}]}' under the top-level 'networks'"));
     StaticAddress reserved = new StaticAddress(address, subnet);
     if (addresses.contains(reserved)) {
-      throw written.wrong("two containers have the address " + written.value());
+      throw configured.error("two containers have the address " + configured.value());
     }
     if (!addresses.isEmpty() && !addresses.getFirst().subnet().equals(subnet)) {
-      throw written.wrong(
+      throw configured.error(
           "a run has one network, so all static addresses must be in one subnet, but others are in "
               + addresses.getFirst().subnet());
     }
@@ -162,11 +169,11 @@ final class NetworkReader {
 
   private List<Subnet> subnets(YamlNode.Mapping network) {
     YamlNode.Mapping ipam =
-        warnings.checkWithin(
+        warnings.checkChild(
             network, "networks.ipam", List.of("config", "driver"), List.of("options"));
     ipam.text("driver")
         .filter(driver -> !driver.value().equals(DEFAULT))
-        .ifPresent(driver -> warnings.ignore(driver.where(), "networks.ipam.driver"));
+        .ifPresent(driver -> warnings.ignore(driver.location(), "networks.ipam.driver"));
     List<Subnet> subnets = new ArrayList<>();
     for (YamlNode item : ServiceReader.items(ipam.value("config"))) {
       YamlNode.Mapping pool =
@@ -176,10 +183,10 @@ final class NetworkReader {
               List.of("subnet", "gateway"),
               List.of("ip_range", "aux_addresses"));
       Optional<Integer> gateway =
-          pool.text("gateway").flatMap(text -> Subnet.address(text.value()));
+          pool.text("gateway").flatMap(text -> Subnet.parseAddress(text.value()));
       pool.text("subnet")
           .flatMap(text -> Subnet.parse(text.value()))
-          .map(one -> new Subnet(one.base(), one.bits(), gateway.orElse(one.gateway())))
+          .map(one -> new Subnet(one.base(), one.prefixLength(), gateway.orElse(one.gateway())))
           .ifPresent(subnets::add);
     }
     return subnets;
@@ -189,17 +196,17 @@ final class NetworkReader {
   void warnOfUnusedSubnets() {
     for (YamlNode.Mapping network : networks.values()) {
       if (addresses.isEmpty() || !subnets(network).contains(addresses.getFirst().subnet())) {
-        network.value("ipam").ifPresent(ipam -> warnings.ignore(ipam.where(), "networks.ipam"));
+        network.value("ipam").ifPresent(ipam -> warnings.ignore(ipam.location(), "networks.ipam"));
       }
     }
   }
 
-  private static List<String> hosts(YamlNode.Mapping config) {
+  private static List<String> extraHosts(YamlNode.Mapping config) {
     List<String> hosts = new ArrayList<>();
     for (YamlNode.Text line : config.list("extra_hosts")) {
       String[] parts = line.value().split("[:=]", 2);
       if (parts.length < 2) {
-        throw line.wrong(
+        throw line.error(
             "'" + line.value() + "' must have the form NAME:ADDRESS, for example db:10.1.2.3");
       }
       hosts.add(parts[0] + ":" + parts[1].replaceAll("^\\[|]$", ""));

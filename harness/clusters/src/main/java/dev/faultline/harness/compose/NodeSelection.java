@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 record NodeSelection(Collection<Service> services, ComposeFile.Images images) {
 
   List<String> nodes() {
-    List<Service> lasting = without(List.copyOf(services), this::isJob);
-    List<Service> servers = without(lasting, this::isClient);
+    List<Service> longRunning = without(List.copyOf(services), this::isJob);
+    List<Service> servers = without(longRunning, this::isClient);
     return without(servers, this::hasCommands).stream().map(Service::name).toList();
   }
 
@@ -38,10 +38,10 @@ record NodeSelection(Collection<Service> services, ComposeFile.Images images) {
         && services.stream()
             .anyMatch(other -> service.startsAfter().containsKey(other.name()) && !isJob(other))
         && services.stream().noneMatch(other -> other.startsAfter().containsKey(service.name()))
-        && !images.openPorts(service);
+        && !images.exposesPorts(service);
   }
 
   private boolean hasCommands(Service service) {
-    return service.mountsCommands() || images.haveCommands(service);
+    return service.mountsTestCommands() || images.hasTestCommands(service);
   }
 }

@@ -19,7 +19,7 @@ record SecretReader(
     YamlNode.Mapping file, Variables variables, MountReader volumes, Warnings warnings) {
 
   private static final int DEFAULT_MODE = 0444;
-  private static final List<String> OWNERSHIP = List.of("uid", "gid", "mode");
+  private static final List<String> OWNERSHIP_KEYS = List.of("uid", "gid", "mode");
 
   /** Returns the path in the container of an element of {@code kind}. */
   static String target(String kind, YamlNode reference) {
@@ -43,16 +43,16 @@ record SecretReader(
             settings,
             kind,
             List.of("source", "target", "uid", "gid", "mode"),
-            hostFile.isPresent() ? OWNERSHIP : List.of());
+            hostFile.isPresent() ? OWNERSHIP_KEYS : List.of());
         String target = target(kind, reference);
         if (hostFile.isPresent()) {
           Path path = volumes.resolve(hostFile.get().value());
           if (Files.notExists(path)) {
-            throw hostFile.get().wrong(TextFile.missing(path));
+            throw hostFile.get().error(TextFile.notFoundMessage(path));
           }
           mounts.add(volumes.readOnlyBind(reference, path, target, isolation));
-        } else if (service.value("read_only").filter(ContainerSettings::isOn).isPresent()) {
-          throw reference.wrong(
+        } else if (service.value("read_only").filter(ContainerSettings::isTrue).isPresent()) {
+          throw reference.error(
               "a 'read_only' service can use only " + kind + " that have a 'file'");
         } else {
           files.add(
@@ -71,7 +71,8 @@ record SecretReader(
     return reference instanceof YamlNode.Mapping mapping
         ? mapping
         : new YamlNode.Mapping(
-            reference.where(), Map.of("source", new YamlNode.Entry(reference.where(), reference)));
+            reference.location(),
+            Map.of("source", new YamlNode.Entry(reference.location(), reference)));
   }
 
   private static YamlNode.Text source(YamlNode.Mapping reference) {
@@ -80,11 +81,11 @@ record SecretReader(
 
   private YamlNode.Mapping definition(String kind, YamlNode.Text name) {
     YamlNode.Mapping declared = ComposeFile.section(file, kind);
-    YamlNode written =
+    YamlNode rawDefinition =
         declared
             .value(name.value())
             .orElseThrow(() ->
-                name.wrong(
+                name.error(
                     "'%s' is not declared under the top-level '%s'%s"
                         .formatted(
                             name.value(),
@@ -93,12 +94,12 @@ record SecretReader(
                                 name.value(), List.copyOf(declared.entries().keySet())))));
     YamlNode.Mapping definition =
         warnings.check(
-            variables.interpolate(written),
+            variables.interpolate(rawDefinition),
             kind,
             List.of("file", "environment", "content", "external"),
             List.of("name", "labels"));
     if (MountReader.isExternal(definition)) {
-      throw definition.wrong("external " + kind + " exist only in a swarm; use 'file' instead");
+      throw definition.error("external " + kind + " exist only in a swarm; use 'file' instead");
     }
     return definition;
   }
@@ -106,10 +107,10 @@ record SecretReader(
   private String content(YamlNode.Mapping definition) {
     Optional<YamlNode> content = definition.value("content");
     if (content.isPresent()) {
-      return ContainerSettings.plain(content.get()).value();
+      return ContainerSettings.scalar(content.get()).value();
     }
     YamlNode.Text name = definition.required("environment", "set it, or 'file' or 'content'");
     return Optional.ofNullable(variables.values().get(name.value()))
-        .orElseThrow(() -> name.wrong("the variable " + name.value() + " is required but not set"));
+        .orElseThrow(() -> name.error("the variable " + name.value() + " is required but not set"));
   }
 }

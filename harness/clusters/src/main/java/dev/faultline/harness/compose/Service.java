@@ -71,16 +71,16 @@ public record Service(
    * Returns whether the service resolves other services by name, as Compose services do. It must
    * then not resolve any other name.
    */
-  public boolean usesNames() {
-    return !network.names().isEmpty();
+  public boolean usesHostNames() {
+    return !network.namesByNetwork().isEmpty();
   }
 
-  boolean mountsCommands() {
+  boolean mountsTestCommands() {
     return mounts.stream()
         .anyMatch(mount ->
-            (mount.target() + "/").startsWith(ComposeFile.COMMANDS + "/")
+            (mount.target() + "/").startsWith(ComposeFile.TEST_COMMANDS_DIRECTORY + "/")
                 || (mount.target().startsWith("/opt/antithesis")
-                    && ComposeFile.COMMANDS.startsWith(mount.target())));
+                    && ComposeFile.TEST_COMMANDS_DIRECTORY.startsWith(mount.target())));
   }
 
   /**
@@ -91,13 +91,14 @@ public record Service(
    * @param addresses the address of each service
    */
   public List<String> hostsFile(Collection<Service> all, Map<String, String> addresses) {
-    Set<String> lines = new LinkedHashSet<>(network.hosts());
+    Set<String> lines = new LinkedHashSet<>(network.extraHosts());
     for (Service other : all) {
       String address = Objects.requireNonNull(addresses.get(other.name), other.name);
-      other.network.names().entrySet().stream()
-          .filter(shared -> network.names().containsKey(shared.getKey()))
+      other.network.namesByNetwork().entrySet().stream()
+          .filter(shared -> network.namesByNetwork().containsKey(shared.getKey()))
           .flatMap(shared -> shared.getValue().stream())
-          .filter(host -> network.hosts().stream().noneMatch(line -> line.startsWith(host + ":")))
+          .filter(
+              host -> network.extraHosts().stream().noneMatch(line -> line.startsWith(host + ":")))
           .forEach(host -> lines.add(host + ":" + address));
     }
     return List.copyOf(lines);

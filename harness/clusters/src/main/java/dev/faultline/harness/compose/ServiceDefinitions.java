@@ -31,14 +31,14 @@ final class ServiceDefinitions {
   private static final int MAX_EXTENDS = 100;
 
   /** Keys whose list form has the elements {@code NAME} or {@code NAME=value}. */
-  private static final List<String> MAPPINGS =
+  private static final List<String> MAPPING_KEYS =
       List.of("environment", "labels", "annotations", "sysctls", "depends_on", "networks");
 
   /** Keys that accept one value in place of a list. */
-  private static final List<String> LISTS = List.of("env_file", "tmpfs");
+  private static final List<String> LIST_KEYS = List.of("env_file", "tmpfs");
 
   /** Lists that replace the inherited ones instead of extending them. */
-  private static final List<String> REPLACED = List.of("command", "entrypoint", "test");
+  private static final List<String> REPLACED_KEYS = List.of("command", "entrypoint", "test");
 
   private final Path mainFile;
   private final Variables variables;
@@ -47,7 +47,7 @@ final class ServiceDefinitions {
   ServiceDefinitions(Path file, Mapping content, Variables variables) {
     this.mainFile = file.toAbsolutePath().normalize();
     this.variables = variables;
-    servicesByFile.put(mainFile, content.within("services", List.of()));
+    servicesByFile.put(mainFile, content.childMapping("services", List.of()));
   }
 
   /** Returns the definition of the main file's service {@code name}. */
@@ -57,31 +57,32 @@ final class ServiceDefinitions {
 
   private Mapping resolve(Path file, Text name, int depth) throws IOException {
     if (depth > MAX_EXTENDS) {
-      throw name.wrong(name.value() + " extends itself; remove the cycle from 'extends'");
+      throw name.error(name.value() + " extends itself; remove the cycle from 'extends'");
     }
     Mapping services = services(file, name);
-    YamlNode written =
+    YamlNode rawDefinition =
         services
             .value(name.value())
             .orElseThrow(() ->
-                name.wrong(
+                name.error(
                     "'%s' is not a service in %s%s"
                         .formatted(
                             name.value(),
                             file.getFileName(),
                             NearestName.hint(
                                 name.value(), List.copyOf(services.entries().keySet())))));
-    Mapping service = variables.interpolate(written).mapping("'" + name.value() + "'", List.of());
-    Map<String, Entry> own = new LinkedHashMap<>();
-    service.entries().forEach((key, entry) -> own.put(key, normalize(key, entry, file)));
-    Entry parent = own.remove("extends");
+    Mapping service =
+        variables.interpolate(rawDefinition).mapping("'" + name.value() + "'", List.of());
+    Map<String, Entry> declared = new LinkedHashMap<>();
+    service.entries().forEach((key, entry) -> declared.put(key, normalize(key, entry, file)));
+    Entry parent = declared.remove("extends");
     Mapping base =
         parent == null || parent.style() == Style.NULL
-            ? new Mapping(service.where(), Map.of())
+            ? new Mapping(service.location(), Map.of())
             : resolveParent(file, parent.value(), depth);
-    Map<String, Entry> merged = merge("", base, new Mapping(service.where(), own));
+    Map<String, Entry> merged = merge("", base, new Mapping(service.location(), declared));
     merged.values().removeIf(entry -> entry.style() == Style.NULL);
-    return new Mapping(service.where(), merged);
+    return new Mapping(service.location(), merged);
   }
 
   private Mapping resolveParent(Path file, YamlNode parent, int depth) throws IOException {
@@ -103,10 +104,12 @@ final class ServiceDefinitions {
     Mapping services = servicesByFile.get(file);
     if (services == null) {
       if (!Files.isRegularFile(file)) {
-        throw reference.wrong(TextFile.missing(file));
+        throw reference.error(TextFile.notFoundMessage(file));
       }
       services =
-          YamlNode.read(file).mapping("a Compose file", List.of()).within("services", List.of());
+          YamlNode.read(file)
+              .mapping("a Compose file", List.of())
+              .childMapping("services", List.of());
       servicesByFile.put(file, services);
     }
     return services;
@@ -117,39 +120,40 @@ final class ServiceDefinitions {
       return entry;
     }
     YamlNode value = entry.value();
-    if (MAPPINGS.contains(key) && !(value instanceof Mapping)) {
+    if (MAPPING_KEYS.contains(key) && !(value instanceof Mapping)) {
       Map<String, Entry> pairs = new LinkedHashMap<>();
       for (YamlNode item : ServiceReader.items(Optional.of(value))) {
-        String[] parts = ContainerSettings.plain(item).value().split("=", 2);
-        Text text = new Text(item.where(), parts.length == 2 ? parts[1] : "");
+        String[] parts = ContainerSettings.scalar(item).value().split("=", 2);
+        Text text = new Text(item.location(), parts.length == 2 ? parts[1] : "");
         pairs.put(
-            parts[0], new Entry(item.where(), text, parts.length == 2 ? Style.OTHER : Style.NULL));
+            parts[0],
+            new Entry(item.location(), text, parts.length == 2 ? Style.OTHER : Style.NULL));
       }
-      value = new Mapping(value.where(), pairs);
+      value = new Mapping(value.location(), pairs);
     } else if (key.equals("extra_hosts") && value instanceof Mapping hosts) {
       List<YamlNode> lines = new ArrayList<>();
       for (String host : hosts.entries().keySet()) {
-        hosts.list(host).forEach(ip -> lines.add(new Text(ip.where(), host + "=" + ip.value())));
+        hosts.list(host).forEach(ip -> lines.add(new Text(ip.location(), host + "=" + ip.value())));
       }
-      value = new Items(value.where(), lines);
-    } else if (LISTS.contains(key) || key.equals("volumes")) {
+      value = new Items(value.location(), lines);
+    } else if (LIST_KEYS.contains(key) || key.equals("volumes")) {
       value =
           new Items(
-              value.where(),
+              value.location(),
               ServiceReader.items(Optional.of(value)).stream()
-                  .map(item -> file.equals(mainFile) ? item : relocate(key, item, file))
+                  .map(item -> file.equals(mainFile) ? item : resolveRelativePath(key, item, file))
                   .toList());
     }
-    return new Entry(entry.where(), value, entry.style());
+    return new Entry(entry.location(), value, entry.style());
   }
 
   /** Resolves a relative path in an element of {@code key} against the file that contains it. */
-  private static YamlNode relocate(String key, YamlNode item, Path file) {
+  private static YamlNode resolveRelativePath(String key, YamlNode item, Path file) {
     UnaryOperator<Text> absolute =
         path ->
             path.value().startsWith("~") || path.value().startsWith("/")
                 ? path
-                : new Text(path.where(), file.getParent() + "/" + path.value());
+                : new Text(path.location(), file.getParent() + "/" + path.value());
     boolean isEnvFile = key.equals("env_file");
     if (item instanceof Text text) {
       return isEnvFile || text.value().startsWith(".") ? absolute.apply(text) : text;
@@ -160,9 +164,9 @@ final class ServiceDefinitions {
       entries.computeIfPresent(
           isEnvFile ? "path" : "source",
           (unused, path) ->
-              new Entry(path.where(), absolute.apply(ContainerSettings.plain(path.value()))));
+              new Entry(path.location(), absolute.apply(ContainerSettings.scalar(path.value()))));
     }
-    return new Mapping(mapping.where(), entries);
+    return new Mapping(mapping.location(), entries);
   }
 
   /** Merges two values of {@code parentKey}. Also removes every key that is tagged to be reset. */
@@ -172,23 +176,28 @@ final class ServiceDefinitions {
         .entries()
         .forEach((key, entry) -> {
           Entry inherited = entry.style() == Style.OVERRIDE ? null : merged.get(key);
-          YamlNode before = inherited == null ? null : inherited.value();
+          YamlNode inheritedValue = inherited == null ? null : inherited.value();
           if (entry.style() == Style.RESET) {
             merged.remove(key);
           } else if (entry.value() instanceof Mapping mapping) {
-            Mapping under =
-                before instanceof Mapping old ? old : new Mapping(mapping.where(), Map.of());
+            Mapping inheritedMapping =
+                inheritedValue instanceof Mapping old
+                    ? old
+                    : new Mapping(mapping.location(), Map.of());
             merged.put(
                 key,
-                new Entry(entry.where(), new Mapping(mapping.where(), merge(key, under, mapping))));
-          } else if (entry.value() instanceof Items items && !REPLACED.contains(key)) {
+                new Entry(
+                    entry.location(),
+                    new Mapping(mapping.location(), merge(key, inheritedMapping, mapping))));
+          } else if (entry.value() instanceof Items items && !REPLACED_KEYS.contains(key)) {
             List<YamlNode> all =
-                new ArrayList<>(before instanceof Items old ? old.items() : List.of());
+                new ArrayList<>(inheritedValue instanceof Items old ? old.items() : List.of());
             all.addAll(items.items());
-            merged.put(key, new Entry(entry.where(), new Items(items.where(), unique(key, all))));
+            merged.put(
+                key, new Entry(entry.location(), new Items(items.location(), unique(key, all))));
           } else if (inherited == null
               || entry.style() != Style.NULL
-              || REPLACED.contains(key)
+              || REPLACED_KEYS.contains(key)
               || parentKey.equals("environment")) {
             merged.put(key, entry);
           }

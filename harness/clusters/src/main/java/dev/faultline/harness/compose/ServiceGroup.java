@@ -14,7 +14,7 @@ public record ServiceGroup(
     String name, List<String> containers, List<Integer> ports, boolean hasClients) {
 
   /** Returns the name by which faults target it, which must differ from those of variants. */
-  String target() {
+  String faultTargetName() {
     return FaultSpec.names().stream().anyMatch(fault -> fault.endsWith(":" + name))
         ? name + "-service"
         : name;

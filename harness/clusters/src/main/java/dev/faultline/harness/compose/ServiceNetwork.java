@@ -10,16 +10,16 @@ import java.util.Set;
  *
  * @param hostName the container's host name
  * @param domainName the container's domain name; may be empty
- * @param names the names under which other services resolve this one, for each network that it is
- *     on; empty if it does not come from a Compose file
- * @param hosts extra hosts entries for this service, as {@code NAME:ADDRESS}
+ * @param namesByNetwork the names under which other services resolve this one, for each network
+ *     that it is on; empty if it does not come from a Compose file
+ * @param extraHosts extra hosts entries for this service, as {@code NAME:ADDRESS}
  * @param sysctls the kernel parameters of its network namespace
  */
 public record ServiceNetwork(
     String hostName,
     String domainName,
-    Map<String, Set<String>> names,
-    List<String> hosts,
+    Map<String, Set<String>> namesByNetwork,
+    List<String> extraHosts,
     Map<String, String> sysctls,
     Optional<StaticAddress> address) {
 

@@ -63,7 +63,7 @@ record ServiceReader(
     ComposeKeys.check(config, warnings);
     Optional<YamlNode.Text> reference = config.text("image");
     if (reference.isEmpty() && config.value("build").isEmpty()) {
-      throw config.wrong("'image' is missing: the service " + name + " needs 'image' or 'build'");
+      throw config.error("'image' is missing: the service " + name + " needs 'image' or 'build'");
     }
     Isolation isolation = Isolation.of(config);
     List<ServiceMount> mounts = new ArrayList<>();
@@ -95,7 +95,7 @@ record ServiceReader(
               image,
               mayPull(config),
               launch,
-              ContainerSettings.of(new YamlNode.Mapping(config.where(), settings), warnings),
+              ContainerSettings.of(new YamlNode.Mapping(config.location(), settings), warnings),
               mounts,
               files,
               networks.read(name, container, containers.size() + 1, config),
@@ -126,10 +126,11 @@ record ServiceReader(
    * project, and a registry image of that name would belong to someone else.
    */
   private boolean mayPull(YamlNode.Mapping config) {
-    Optional<YamlNode.Text> written = config.text("pull_policy");
-    String policy = written.map(YamlNode.Text::value).orElse("missing");
+    Optional<YamlNode.Text> configured = config.text("pull_policy");
+    String policy = configured.map(YamlNode.Text::value).orElse("missing");
     if (!List.of("missing", "if_not_present", "never", "build").contains(policy)) {
-      warnings.add(written.orElseThrow().where(), "an image that exists is never pulled again");
+      warnings.add(
+          configured.orElseThrow().location(), "an image that exists is never pulled again");
     }
     return config.text("image").isPresent() && !policy.equals("never") && !policy.equals("build");
   }
@@ -144,8 +145,8 @@ record ServiceReader(
 
   /** Returns the entry point. An explicitly empty one clears the image's entry point. */
   private List<String> entryPoint(YamlNode.Mapping config) {
-    List<String> words = command(config, "entrypoint");
-    return words.isEmpty() && config.value("entrypoint").isPresent() ? List.of("") : words;
+    List<String> arguments = command(config, "entrypoint");
+    return arguments.isEmpty() && config.value("entrypoint").isPresent() ? List.of("") : arguments;
   }
 
   private List<String> command(YamlNode.Mapping config, String key) {
@@ -155,13 +156,13 @@ record ServiceReader(
   }
 
   private Map<String, String> environment(YamlNode.Mapping config) throws IOException {
-    Map<String, String> own = new LinkedHashMap<>();
+    Map<String, String> inline = new LinkedHashMap<>();
     List<String> unset = new ArrayList<>();
     config
-        .within("environment", List.of())
+        .childMapping("environment", List.of())
         .entries()
         .forEach((name, entry) -> {
-          String text = ContainerSettings.plain(entry.value()).value();
+          String text = ContainerSettings.scalar(entry.value()).value();
           String value =
               switch (entry.style()) {
                 case NULL -> variables.values().get(name);
@@ -171,15 +172,15 @@ record ServiceReader(
           if (value == null) {
             unset.add(name);
           } else {
-            own.put(name, value);
+            inline.put(name, value);
           }
         });
     Map<String, String> all = new LinkedHashMap<>();
     for (YamlNode file : items(config.value("env_file"))) {
-      all.putAll(envFile(file, variables.over(own).over(all)));
+      all.putAll(envFile(file, variables.withDefaults(inline).withDefaults(all)));
     }
     unset.forEach(all::remove);
-    all.putAll(own);
+    all.putAll(inline);
     return all;
   }
 
@@ -197,23 +198,23 @@ record ServiceReader(
         : text;
   }
 
-  private Map<String, String> envFile(YamlNode file, Variables known) throws IOException {
+  private Map<String, String> envFile(YamlNode file, Variables scope) throws IOException {
     YamlNode.Mapping settings =
         file instanceof YamlNode.Mapping mapping
             ? mapping.mapping("an 'env_file' entry", List.of("path", "required", "format"))
             : new YamlNode.Mapping(
-                file.where(), Map.of("path", new YamlNode.Entry(file.where(), file)));
+                file.location(), Map.of("path", new YamlNode.Entry(file.location(), file)));
     YamlNode.Text name = settings.required("path", "set it to the path of the file");
     Path path = volumes.resolve(name.value());
     if (!Files.isRegularFile(path)) {
-      if (settings.value("required").map(ContainerSettings::isOn).orElse(true)) {
-        throw name.wrong(TextFile.missing(path));
+      if (settings.value("required").map(ContainerSettings::isTrue).orElse(true)) {
+        throw name.error(TextFile.notFoundMessage(path));
       }
       return Map.of();
     }
     return settings.text("format").map(text -> text.choice(List.of("raw"), raw -> raw)).isPresent()
-        ? EnvFile.readRaw(path, known)
-        : EnvFile.read(path, known);
+        ? EnvFile.readRaw(path, scope)
+        : EnvFile.read(path, scope);
   }
 
   /**
@@ -222,17 +223,18 @@ record ServiceReader(
    */
   static List<Integer> tcpPorts(YamlNode.Mapping config) {
     List<Integer> ports = new ArrayList<>();
-    List<YamlNode> open = new ArrayList<>(items(config.value("ports")));
-    open.addAll(items(config.value("expose")));
-    for (YamlNode port : open) {
-      String written =
+    List<YamlNode> declared = new ArrayList<>(items(config.value("ports")));
+    declared.addAll(items(config.value("expose")));
+    for (YamlNode port : declared) {
+      String configured =
           port instanceof YamlNode.Mapping mapping
               ? mapping.required("target", "set it to the port inside the container").value()
                   + mapping.text("protocol").map(protocol -> "/" + protocol.value()).orElse("")
-              : ContainerSettings.plain(port).value();
-      Matcher parts = PORT.matcher(written);
+              : ContainerSettings.scalar(port).value();
+      Matcher parts = PORT.matcher(configured);
       if (!parts.matches()) {
-        throw port.wrong("'" + written + "' is not a valid port; write it like 2379 or 12379:2379");
+        throw port.error(
+            "'" + configured + "' is not a valid port; write it like 2379 or 12379:2379");
       }
       if (parts.group(2) == null || parts.group(2).equalsIgnoreCase("tcp")) {
         ports.add(Integer.parseInt(parts.group(1)));

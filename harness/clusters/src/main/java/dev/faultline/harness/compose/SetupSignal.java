@@ -24,7 +24,7 @@ public enum SetupSignal {
   /** The run fails to start without it. */
   REQUIRED;
 
-  private static final Pattern SENDS =
+  private static final Pattern SIGNAL_PATTERN =
       Pattern.compile("(?i)antithesis_setup|setup_?complete\\s*\\(");
 
   private static final int MAX_DEPTH = 3;
@@ -34,23 +34,24 @@ public enum SetupSignal {
   /**
    * Infers the signal from the services' commands and the scripts that they mount. Blocks.
    *
-   * @param withCommands the names of the services that contain test commands
+   * @param servicesWithCommands the names of the services that contain test commands
    */
-  static SetupSignal infer(Collection<Service> services, Collection<String> withCommands) {
+  static SetupSignal infer(Collection<Service> services, Collection<String> servicesWithCommands) {
     if (services.stream()
         .flatMap(
             one -> Stream.concat(one.image().entryPoint().stream(), one.launch().words().stream()))
-        .anyMatch(word -> word.contains("antithesis_setup"))) {
+        .anyMatch(argument -> argument.contains("antithesis_setup"))) {
       return REQUIRED;
     }
-    if (withCommands.isEmpty()) {
+    if (servicesWithCommands.isEmpty()) {
       return UNLIKELY;
     }
     for (Service service : services) {
       boolean isBuiltForAntithesis =
-          withCommands.contains(service.name()) && !service.mountsCommands();
+          servicesWithCommands.contains(service.name()) && !service.mountsTestCommands();
       if (isBuiltForAntithesis
-          || service.files().stream().anyMatch(file -> SENDS.matcher(file.content()).find())
+          || service.files().stream()
+              .anyMatch(file -> SIGNAL_PATTERN.matcher(file.content()).find())
           || service.mounts().stream().anyMatch(SetupSignal::mentionsSignal)) {
         return LIKELY;
       }
@@ -67,7 +68,7 @@ public enum SetupSignal {
         Path file = all.next();
         if (Files.isRegularFile(file)
             && Files.size(file) <= MAX_FILE_BYTES
-            && SENDS.matcher(Files.readString(file, ISO_8859_1)).find()) {
+            && SIGNAL_PATTERN.matcher(Files.readString(file, ISO_8859_1)).find()) {
           return true;
         }
       }

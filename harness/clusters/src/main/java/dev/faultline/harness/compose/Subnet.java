@@ -8,10 +8,10 @@ import java.util.Optional;
  * An IPv4 subnet of a Docker network. Addresses are big-endian integers.
  *
  * @param base its first address
- * @param bits the length of its prefix
+ * @param prefixLength the length of its prefix
  * @param gateway the address of the host's bridge in it
  */
-public record Subnet(int base, int bits, int gateway) {
+public record Subnet(int base, int prefixLength, int gateway) {
 
   /** Returns the subnet {@code PREFIX.0/24}, whose gateway is {@code PREFIX.1}. */
   public static Subnet of(String prefix) {
@@ -24,14 +24,14 @@ public record Subnet(int base, int bits, int gateway) {
     if (parts.length < 2 || !parts[1].matches("[89]|[12]\\d|30")) {
       return Optional.empty();
     }
-    int bits = Integer.parseInt(parts[1]);
-    return address(parts[0])
-        .map(address -> address & (-1 << (32 - bits)))
-        .map(base -> new Subnet(base, bits, base + 1));
+    int prefixLength = Integer.parseInt(parts[1]);
+    return parseAddress(parts[0])
+        .map(address -> address & (-1 << (32 - prefixLength)))
+        .map(base -> new Subnet(base, prefixLength, base + 1));
   }
 
   /** Parses an IPv4 address. */
-  static Optional<Integer> address(String text) {
+  static Optional<Integer> parseAddress(String text) {
     return InetAddresses.isInetAddress(text)
             && InetAddresses.forString(text) instanceof Inet4Address address
         ? Optional.of(InetAddresses.coerceToInteger(address))
@@ -39,12 +39,12 @@ public record Subnet(int base, int bits, int gateway) {
   }
 
   /** Formats an IPv4 address. */
-  public static String text(int address) {
+  public static String formatAddress(int address) {
     return InetAddresses.toAddrString(InetAddresses.fromInteger(address));
   }
 
   public int mask() {
-    return -1 << (32 - bits);
+    return -1 << (32 - prefixLength);
   }
 
   /** Returns whether a container can have {@code address}. */
@@ -57,6 +57,6 @@ public record Subnet(int base, int bits, int gateway) {
 
   @Override
   public String toString() {
-    return text(base) + "/" + bits;
+    return formatAddress(base) + "/" + prefixLength;
   }
 }

@@ -23,9 +23,9 @@ record Variables(Map<String, String> values, Warnings warnings) {
   private static final Pattern WITHIN_BRACES =
       Pattern.compile("(" + NAME + ")(?:(:?[-?+])(.*))?", Pattern.DOTALL);
 
-  /** Returns the union of these variables and {@code others}, with these taking precedence. */
-  Variables over(Map<String, String> others) {
-    Map<String, String> all = new LinkedHashMap<>(others);
+  /** Returns the union of these variables and {@code defaults}, with these taking precedence. */
+  Variables withDefaults(Map<String, String> defaults) {
+    Map<String, String> all = new LinkedHashMap<>(defaults);
     all.putAll(values);
     return new Variables(all, warnings);
   }
@@ -34,10 +34,10 @@ record Variables(Map<String, String> values, Warnings warnings) {
   YamlNode interpolate(YamlNode node) {
     return switch (node) {
       case YamlNode.Text text ->
-          new YamlNode.Text(text.where(), interpolate(text.value(), text.where()));
-      case YamlNode.Items(String where, List<YamlNode> items) ->
-          new YamlNode.Items(where, items.stream().map(this::interpolate).toList());
-      case YamlNode.Mapping(String where, Map<String, YamlNode.Entry> entries) -> {
+          new YamlNode.Text(text.location(), interpolate(text.value(), text.location()));
+      case YamlNode.Items(String location, List<YamlNode> items) ->
+          new YamlNode.Items(location, items.stream().map(this::interpolate).toList());
+      case YamlNode.Mapping(String location, Map<String, YamlNode.Entry> entries) -> {
         Map<String, YamlNode.Entry> result = new LinkedHashMap<>();
         entries.forEach((key, entry) -> {
           YamlNode value = interpolate(entry.value());
@@ -46,9 +46,9 @@ record Variables(Map<String, String> values, Warnings warnings) {
           result.put(
               key,
               new YamlNode.Entry(
-                  entry.where(), value, isString ? YamlNode.Style.OTHER : entry.style()));
+                  entry.location(), value, isString ? YamlNode.Style.OTHER : entry.style()));
         });
-        yield new YamlNode.Mapping(where, result);
+        yield new YamlNode.Mapping(location, result);
       }
     };
   }
@@ -58,34 +58,35 @@ record Variables(Map<String, String> values, Warnings warnings) {
    *
    * @throws UserError if a reference is malformed, or a required variable is not set
    */
-  String interpolate(String text, String where) {
-    return interpolate(text, where, 0);
+  String interpolate(String text, String location) {
+    return interpolate(text, location, 0);
   }
 
-  private String interpolate(String text, String where, int depth) {
+  private String interpolate(String text, String location, int depth) {
     if (depth > MAX_NESTING) {
-      throw new UserError(where, "variables are nested more than " + MAX_NESTING + " deep");
+      throw new UserError(location, "variables are nested more than " + MAX_NESTING + " deep");
     }
     StringBuilder result = new StringBuilder();
     Matcher name = NAME.matcher(text);
-    int at = 0;
-    while (at < text.length()) {
-      if (text.startsWith("$$", at)) {
+    int position = 0;
+    while (position < text.length()) {
+      if (text.startsWith("$$", position)) {
         result.append('$');
-        at += 2;
-      } else if (text.startsWith("${", at)) {
-        int end = closingBrace(text, at + 2);
+        position += 2;
+      } else if (text.startsWith("${", position)) {
+        int end = closingBrace(text, position + 2);
         if (end < 0) {
-          throw new UserError(where, "missing '}' in '" + text.substring(at) + "'");
+          throw new UserError(location, "missing '}' in '" + text.substring(position) + "'");
         }
-        result.append(expand(text.substring(at + 2, end), where, depth));
-        at = end + 1;
-      } else if (text.charAt(at) == '$' && name.region(at + 1, text.length()).lookingAt()) {
-        result.append(expand(name.group(), where, depth));
-        at = name.end();
+        result.append(expand(text.substring(position + 2, end), location, depth));
+        position = end + 1;
+      } else if (text.charAt(position) == '$'
+          && name.region(position + 1, text.length()).lookingAt()) {
+        result.append(expand(name.group(), location, depth));
+        position = name.end();
       } else {
-        result.append(text.charAt(at));
-        at++;
+        result.append(text.charAt(position));
+        position++;
       }
     }
     return result.toString();
@@ -106,33 +107,36 @@ record Variables(Map<String, String> values, Warnings warnings) {
     return last;
   }
 
-  private String expand(String reference, String where, int depth) {
+  private String expand(String reference, String location, int depth) {
     Matcher parts = WITHIN_BRACES.matcher(reference);
     if (!parts.matches()) {
-      throw new UserError(where, "'${" + reference + "}' is not a valid variable reference");
+      throw new UserError(location, "'${" + reference + "}' is not a valid variable reference");
     }
     String name = parts.group(1);
     Optional<String> value = Optional.ofNullable(values.get(name));
     String operator = parts.group(2);
     if (operator == null) {
       if (value.isEmpty()) {
-        warnings.add(where, "the variable " + name + " is not set, so it is empty");
+        warnings.add(location, "the variable " + name + " is not set, so it is empty");
       }
       return value.orElse("");
     }
-    String word = parts.group(3);
-    Optional<String> set = operator.startsWith(":") ? value.filter(text -> !text.isEmpty()) : value;
+    String operand = parts.group(3);
+    Optional<String> effectiveValue =
+        operator.startsWith(":") ? value.filter(text -> !text.isEmpty()) : value;
     return switch (operator.charAt(operator.length() - 1)) {
-      case '-' -> set.orElseGet(() -> interpolate(word, where, depth + 1));
-      case '+' -> set.isPresent() ? interpolate(word, where, depth + 1) : "";
+      case '-' -> effectiveValue.orElseGet(() -> interpolate(operand, location, depth + 1));
+      case '+' -> effectiveValue.isPresent() ? interpolate(operand, location, depth + 1) : "";
       default ->
-          set.orElseThrow(() ->
+          effectiveValue.orElseThrow(() ->
               new UserError(
-                  where,
+                  location,
                   "the variable "
                       + name
                       + " is required but not set"
-                      + (word.isEmpty() ? "" : ": " + interpolate(word, where, depth + 1))));
+                      + (operand.isEmpty()
+                          ? ""
+                          : ": " + interpolate(operand, location, depth + 1))));
     };
   }
 }

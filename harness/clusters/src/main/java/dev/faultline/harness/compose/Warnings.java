@@ -15,13 +15,13 @@ final class Warnings {
 
   private final Map<String, String> ignored = new LinkedHashMap<>();
 
-  void add(String where, String message) {
-    messages.putIfAbsent(message, where);
+  void add(String location, String message) {
+    messages.putIfAbsent(message, location);
   }
 
   /** Records that {@code key}, such as {@code deploy.placement}, has no effect. */
-  void ignore(String where, String key) {
-    ignored.putIfAbsent(key, where);
+  void ignore(String location, String key) {
+    ignored.putIfAbsent(key, location);
   }
 
   /**
@@ -31,40 +31,44 @@ final class Warnings {
    * @return the node as a mapping; an empty value is an empty mapping
    * @throws dev.faultline.harness.UserError if a key is in neither list
    */
-  YamlNode.Mapping check(YamlNode node, String path, List<String> applied, List<String> unused) {
+  YamlNode.Mapping check(
+      YamlNode node, String path, List<String> supportedKeys, List<String> ignoredKeys) {
     if (node instanceof YamlNode.Text text && text.value().isEmpty()) {
-      return new YamlNode.Mapping(node.where(), Map.of());
+      return new YamlNode.Mapping(node.location(), Map.of());
     }
-    String what = "'" + path + "'";
+    String description = "'" + path + "'";
     Map<String, YamlNode.Entry> entries =
-        new LinkedHashMap<>(node.mapping(what, List.of()).entries());
+        new LinkedHashMap<>(node.mapping(description, List.of()).entries());
     entries.keySet().removeIf(key -> key.startsWith("x-"));
     entries.forEach((key, entry) -> {
-      if (unused.contains(key)) {
-        ignore(entry.where(), path + "." + key);
+      if (ignoredKeys.contains(key)) {
+        ignore(entry.location(), path + "." + key);
       }
     });
-    List<String> known = new ArrayList<>(applied);
-    known.addAll(unused);
-    return new YamlNode.Mapping(node.where(), entries).mapping(what, known);
+    List<String> known = new ArrayList<>(supportedKeys);
+    known.addAll(ignoredKeys);
+    return new YamlNode.Mapping(node.location(), entries).mapping(description, known);
   }
 
   /** Like the other {@code check}, for the value in {@code parent} at the end of {@code path}. */
-  YamlNode.Mapping checkWithin(
-      YamlNode.Mapping parent, String path, List<String> applied, List<String> unused) {
+  YamlNode.Mapping checkChild(
+      YamlNode.Mapping parent, String path, List<String> supportedKeys, List<String> ignoredKeys) {
     String key = path.substring(path.lastIndexOf('.') + 1);
     return check(
-        parent.value(key).orElse(new YamlNode.Text(parent.where(), "")), path, applied, unused);
+        parent.value(key).orElse(new YamlNode.Text(parent.location(), "")),
+        path,
+        supportedKeys,
+        ignoredKeys);
   }
 
   /** Returns one line for each warning, and one for all ignored keys. */
   List<String> lines() {
     List<String> lines = new ArrayList<>();
-    messages.forEach((message, where) -> lines.add(where + ": " + message));
+    messages.forEach((message, location) -> lines.add(location + ": " + message));
     if (!ignored.isEmpty()) {
       StringJoiner keys = new StringJoiner(", ", "these Compose keys have no effect: ", "");
-      ignored.forEach(
-          (key, where) -> keys.add(key + where.replaceFirst("(?s).*:(\\d+):\\d+$", " (line $1)")));
+      ignored.forEach((key, location) ->
+          keys.add(key + location.replaceFirst("(?s).*:(\\d+):\\d+$", " (line $1)")));
       lines.add(keys.toString());
     }
     return lines;

@@ -30,7 +30,7 @@ public final class ClusterDisks implements Closeable {
                 layout.dataDirectory().resolve(node),
                 ledger,
                 new Seed(layout.linkSeed()).fork("disk/" + node).random())
-            : NodeDisk.ofTheMachine(layout.dataDirectory().resolve(node));
+            : NodeDisk.plainDirectory(layout.dataDirectory().resolve(node));
     disks.add(disk);
     return disk;
   }
@@ -46,7 +46,7 @@ public final class ClusterDisks implements Closeable {
     try (Closer all = Closer.create()) {
       disks.forEach(disk -> all.register(disk::close));
     } catch (IOException e) {
-      ledger.keep();
+      ledger.retain();
       throw e;
     }
   }

@@ -4,7 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.sun.jna.Native;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.cluster.FailingDisks;
+import dev.faultline.harness.cluster.DiskFaultSupport;
 import dev.faultline.nemeses.DiskState;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -56,26 +56,30 @@ public final class DiskAgent {
    * Prefix of a successful response. Lines without a known prefix come from the JVM, such as
    * warnings.
    */
-  public static final String DONE = "done: ";
+  public static final String SUCCESS_PREFIX = "done: ";
 
   /** Prefix of an error response, which is followed by the reason. */
-  public static final String FAILED = "failed: ";
+  public static final String ERROR_PREFIX = "failed: ";
 
   private final NodeDisk disk;
-  private final BooleanSupplier nodeRuns;
+  private final BooleanSupplier isNodeRunning;
 
   /** For each incarnation of the node, whether the disk returned an injected error to it. */
-  private final List<BooleanSupplier> lives = new ArrayList<>();
+  private final List<BooleanSupplier> injectedErrorByIncarnation = new ArrayList<>();
 
-  private DiskAgent(NodeDisk disk, BooleanSupplier nodeRuns) {
+  private DiskAgent(NodeDisk disk, BooleanSupplier isNodeRunning) {
     this.disk = disk;
-    this.nodeRuns = nodeRuns;
+    this.isNodeRunning = isNodeRunning;
   }
 
   /** Returns the class path of the local jars that the agent needs. */
   public static String classPath() {
     return Stream.of(
-            DiskAgent.class, FailingDisks.class, DiskState.class, Native.class, ImmutableMap.class)
+            DiskAgent.class,
+            DiskFaultSupport.class,
+            DiskState.class,
+            Native.class,
+            ImmutableMap.class)
         .map(DiskAgent::jarOf)
         .distinct()
         .collect(Collectors.joining(":"));
@@ -96,9 +100,9 @@ public final class DiskAgent {
    *     and a seed that determines which unsynced writes survive a power loss
    */
   public static void main(String[] arguments) throws IOException {
-    Optional<String> missing = FailingDisks.missing(ClusterKind.PROCESS);
+    Optional<String> missing = DiskFaultSupport.missingPrerequisite(ClusterKind.PROCESS);
     if (missing.isPresent()) {
-      System.out.println(FAILED + "disk faults require " + missing.get());
+      System.out.println(ERROR_PREFIX + "disk faults require " + missing.get());
       return;
     }
     NodeDisk disk;
@@ -106,7 +110,7 @@ public final class DiskAgent {
       disk =
           NodeDisk.mount(Path.of(arguments[0]), new SplittableRandom(Long.parseLong(arguments[2])));
     } catch (IOException e) {
-      System.out.println(FAILED + e.getMessage());
+      System.out.println(ERROR_PREFIX + e.getMessage());
       return;
     }
     try {
@@ -119,28 +123,31 @@ public final class DiskAgent {
   private void serve() throws IOException {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    System.out.println(DONE);
+    System.out.println(SUCCESS_PREFIX);
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       List<String> fields = Splitter.on(' ').limit(2).splitToList(line);
       try {
-        System.out.println(DONE + answer(Request.valueOf(fields.getFirst()), fields.getLast()));
+        System.out.println(
+            SUCCESS_PREFIX + handle(Request.valueOf(fields.getFirst()), fields.getLast()));
       } catch (IOException e) {
-        System.out.println(FAILED + e.getMessage());
+        System.out.println(ERROR_PREFIX + e.getMessage());
       }
     }
   }
 
-  private String answer(Request request, String argument) throws IOException {
+  private String handle(Request request, String argument) throws IOException {
     return switch (request) {
       case BEGINS -> {
-        if (lives.isEmpty() || !nodeRuns.getAsBoolean()) {
-          lives.add(disk.nodeBegins());
+        if (injectedErrorByIncarnation.isEmpty() || !isNodeRunning.getAsBoolean()) {
+          injectedErrorByIncarnation.add(disk.beginIncarnation());
         }
-        yield Integer.toString(lives.size() - 1);
+        yield Integer.toString(injectedErrorByIncarnation.size() - 1);
       }
-      case IS_TO_BLAME -> Boolean.toString(lives.get(Integer.parseInt(argument)).getAsBoolean());
+      case IS_TO_BLAME ->
+          Boolean.toString(
+              injectedErrorByIncarnation.get(Integer.parseInt(argument)).getAsBoolean());
       case IS_GONE -> {
-        disk.nodeIsGone();
+        disk.onNodeKilled();
         yield "";
       }
       case ERASE -> {
@@ -148,10 +155,10 @@ public final class DiskAgent {
         yield "";
       }
       case BECOME -> {
-        disk.become(state(argument), nodeRuns);
+        disk.setState(decode(argument), isNodeRunning);
         yield "";
       }
-      case TRY_OUT -> encode(disk.tryOut(nodeRuns.getAsBoolean()));
+      case TRY_OUT -> encode(disk.probe(isNodeRunning.getAsBoolean()));
     };
   }
 
@@ -161,7 +168,7 @@ public final class DiskAgent {
   }
 
   /** Decodes a state that {@link #encode} encoded. */
-  public static DiskState state(String encoded) {
+  public static DiskState decode(String encoded) {
     List<String> parts = Splitter.on(' ').splitToList(encoded);
     return new DiskState(
         Duration.parse(parts.get(0)),

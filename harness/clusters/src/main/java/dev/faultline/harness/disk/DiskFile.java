@@ -26,15 +26,15 @@ final class DiskFile {
   final Map<String, DiskFile> children = new TreeMap<>();
 
   /** The directory entries that refer to this file, one per hard link; never empty. */
-  private final List<Name> names = new ArrayList<>();
+  private final List<DirectoryEntry> names = new ArrayList<>();
 
   private boolean deleted;
 
   private @Nullable FileChannel channel;
-  private int opens;
+  private int openCount;
 
   /** A directory entry. The root has no parent, and its text is the full path. */
-  private record Name(@Nullable DiskFile parent, String text) {
+  private record DirectoryEntry(@Nullable DiskFile parent, String text) {
     Path path() {
       return parent == null ? Path.of(text) : parent.path().resolve(text);
     }
@@ -47,7 +47,7 @@ final class DiskFile {
   DiskFile(long id, long inode, @Nullable DiskFile parent, String name) {
     this.id = id;
     this.inode = inode;
-    names.add(new Name(parent, name));
+    names.add(new DirectoryEntry(parent, name));
   }
 
   Path path() {
@@ -58,25 +58,25 @@ final class DiskFile {
     return names.getFirst().text();
   }
 
-  int links() {
+  int linkCount() {
     return deleted ? 0 : names.size();
   }
 
   void link(DiskFile directory, String name) {
-    names.add(new Name(directory, name));
+    names.add(new DirectoryEntry(directory, name));
   }
 
   /** Removes a hard link. Returns false, and keeps the entry, if it is the last one. */
   boolean unlink(DiskFile directory, String name) {
-    return names.size() > 1 && names.remove(new Name(directory, name));
+    return names.size() > 1 && names.remove(new DirectoryEntry(directory, name));
   }
 
   void rename(DiskFile from, String name, DiskFile to, String newName) {
-    names.set(names.indexOf(new Name(from, name)), new Name(to, newName));
+    names.set(names.indexOf(new DirectoryEntry(from, name)), new DirectoryEntry(to, newName));
   }
 
   /** Marks the file as having no links left. Its content remains accessible while it is open. */
-  void delete() {
+  void markDeleted() {
     deleted = true;
   }
 
@@ -85,17 +85,17 @@ final class DiskFile {
   }
 
   boolean isOpen() {
-    return opens > 0;
+    return openCount > 0;
   }
 
   void open() throws IOException {
     channel();
-    opens++;
+    openCount++;
   }
 
   void release() throws IOException {
-    opens--;
-    closeUnlessOpen();
+    openCount--;
+    closeIfUnused();
   }
 
   private FileChannel channel() throws IOException {
@@ -109,8 +109,8 @@ final class DiskFile {
     return channel;
   }
 
-  private void closeUnlessOpen() throws IOException {
-    if (opens <= 0 && channel != null) {
+  private void closeIfUnused() throws IOException {
+    if (openCount <= 0 && channel != null) {
       channel.close();
       channel = null;
     }
@@ -120,16 +120,16 @@ final class DiskFile {
     return channel().size();
   }
 
-  void read(ByteBuffer into, long position) throws IOException {
-    long at = position;
-    for (int read; into.hasRemaining() && (read = channel().read(into, at)) > 0; ) {
-      at += read;
+  void read(ByteBuffer buffer, long position) throws IOException {
+    long offset = position;
+    for (int read; buffer.hasRemaining() && (read = channel().read(buffer, offset)) > 0; ) {
+      offset += read;
     }
   }
 
   void write(ByteBuffer data, long position) throws IOException {
-    for (long at = position; data.hasRemaining(); ) {
-      at += channel().write(data, at);
+    for (long offset = position; data.hasRemaining(); ) {
+      offset += channel().write(data, offset);
     }
   }
 
@@ -139,6 +139,6 @@ final class DiskFile {
     } else {
       channel().truncate(bytes);
     }
-    closeUnlessOpen();
+    closeIfUnused();
   }
 }

@@ -42,23 +42,23 @@ final class DiskFiles {
    * Name of the file that the harness writes to probe the disk. It is hidden from directory
    * listings.
    */
-  static final String PROBE = ".faultline-probe";
+  static final String PROBE_FILE_NAME = ".faultline-probe";
 
-  static final long ROOT = 1;
+  static final long ROOT_ID = 1;
 
-  private static final String MODE = "unix:mode";
+  private static final String MODE_ATTRIBUTE = "unix:mode";
 
   /** The mode reported for a file that is unlinked but still open. */
-  private static final int DELETED = 0100600;
+  private static final int DELETED_FILE_MODE = 0100600;
 
-  private static final int REGULAR = 0100000;
-  private static final int TYPE = 0170000;
-  private static final int ZEROS_AT_ONCE = 1 << 16;
+  private static final int S_IFREG = 0100000;
+  private static final int S_IFMT = 0170000;
+  private static final int ZERO_CHUNK_BYTES = 1 << 16;
 
   private final Map<Long, DiskFile> files = new HashMap<>();
 
   /** The files that have a name, by the inode number of their backing file. */
-  private final Map<Long, DiskFile> linked = new HashMap<>();
+  private final Map<Long, DiskFile> filesByInode = new HashMap<>();
 
   /**
    * The stat(2) file types of sockets and FIFOs, by inode number. An entry outlives its file,
@@ -74,8 +74,8 @@ final class DiskFiles {
   /** Whether the node has not started since the disk was mounted or erased. */
   private boolean isBeingSetUp = true;
 
-  private long lastId = ROOT;
-  private DiskState state = DiskState.GOOD;
+  private long lastId = ROOT_ID;
+  private DiskState state = DiskState.HEALTHY;
 
   /**
    * When the node's current incarnation last received an injected error; holds null if it never
@@ -94,7 +94,7 @@ final class DiskFiles {
     this.model = new CrashModel(directory, WritebackOrder.ANY_ORDER, DataFile::new);
     this.probeModel = new CrashModel(directory, WritebackOrder.IN_ORDER, DataFile::new);
     Path root = model.directory();
-    files.put(ROOT, new DiskFile(ROOT, inodeAt(root), null, root.toString()));
+    files.put(ROOT_ID, new DiskFile(ROOT_ID, inodeAt(root), null, root.toString()));
   }
 
   private static long inodeAt(Path path) throws IOException {
@@ -106,7 +106,7 @@ final class DiskFiles {
   }
 
   private CrashModel modelOf(DiskFile file) {
-    return file.name().equals(PROBE) ? probeModel : model;
+    return file.name().equals(PROBE_FILE_NAME) ? probeModel : model;
   }
 
   synchronized DiskState state() {
@@ -134,9 +134,9 @@ final class DiskFiles {
       model.syncAll();
       isBeingSetUp = false;
     }
-    AtomicReference<Long> ofIncarnation = new AtomicReference<>();
-    lastErrorNanos = ofIncarnation;
-    return () -> ofIncarnation.get() != null;
+    AtomicReference<Long> errorNanos = new AtomicReference<>();
+    lastErrorNanos = errorNanos;
+    return () -> errorNanos.get() != null;
   }
 
   /** Returns the backing directory, to which injected faults do not apply. */
@@ -170,44 +170,44 @@ final class DiskFiles {
    *
    * @param mode the file type and permissions, as in stat(2)
    */
-  record Attributes(int mode, long sizeBytes, FileTime changed) {}
+  record Attributes(int mode, long sizeBytes, FileTime modifiedTime) {}
 
   Attributes attributes(DiskFile file) throws IOException {
     if (file.isDeleted()) {
-      return new Attributes(DELETED, file.size(), FileTime.fromMillis(0));
+      return new Attributes(DELETED_FILE_MODE, file.size(), FileTime.fromMillis(0));
     }
     Path path = file.path();
     BasicFileAttributes basic =
         Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-    int mode = (int) Files.getAttribute(path, MODE, LinkOption.NOFOLLOW_LINKS);
-    mode = (mode & ~TYPE) | specialTypes.getOrDefault(file.inode, mode & TYPE);
+    int mode = (int) Files.getAttribute(path, MODE_ATTRIBUTE, LinkOption.NOFOLLOW_LINKS);
+    mode = (mode & ~S_IFMT) | specialTypes.getOrDefault(file.inode, mode & S_IFMT);
     return new Attributes(mode, basic.size(), basic.lastModifiedTime());
   }
 
   static void setMode(DiskFile file, int mode) throws IOException {
-    Files.setAttribute(file.path(), MODE, mode & 07777);
+    Files.setAttribute(file.path(), MODE_ATTRIBUTE, mode & 07777);
   }
 
-  static void setModifiedTime(DiskFile file, FileTime changed) throws IOException {
+  static void setModifiedTime(DiskFile file, FileTime modifiedTime) throws IOException {
     Files.getFileAttributeView(file.path(), BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-        .setTimes(changed, null, null);
+        .setTimes(modifiedTime, null, null);
   }
 
   /** Looks up {@code name} in {@code directory}. */
   DiskFile find(DiskFile directory, String name) throws IOException {
-    DiskFile known = directory.children.get(name);
-    if (known != null) {
-      return known;
+    DiskFile cached = directory.children.get(name);
+    if (cached != null) {
+      return cached;
     }
     if (!Files.exists(directory.path().resolve(name), LinkOption.NOFOLLOW_LINKS)) {
       throw new NoSuchFileException(name);
     }
     long inode = inodeAt(directory.path().resolve(name));
-    DiskFile file = linked.get(inode);
+    DiskFile file = filesByInode.get(inode);
     if (file == null || !isAt(file, file.path())) {
       file = new DiskFile(++lastId, inode, directory, name);
       files.put(file.id, file);
-      linked.put(inode, file);
+      filesByInode.put(inode, file);
     } else {
       file.link(directory, name);
     }
@@ -219,16 +219,16 @@ final class DiskFiles {
   private Path beforeCreate(DiskFile directory, String name) throws IOException {
     requireSpace(name);
     Path path = directory.path().resolve(name);
-    if (!name.equals(PROBE)) {
+    if (!name.equals(PROBE_FILE_NAME)) {
       model.beforeCreate(path);
     }
     return path;
   }
 
   /** Registers a file that has just been created, whose inode number may have been used before. */
-  private DiskFile created(DiskFile directory, String name) throws IOException {
+  private DiskFile registerCreated(DiskFile directory, String name) throws IOException {
     long inode = inodeAt(directory.path().resolve(name));
-    linked.remove(inode);
+    filesByInode.remove(inode);
     specialTypes.remove(inode);
     directory.children.remove(name);
     return find(directory, name);
@@ -242,17 +242,17 @@ final class DiskFiles {
    */
   DiskFile create(DiskFile directory, String name, int mode) throws IOException {
     Files.createFile(beforeCreate(directory, name));
-    DiskFile file = created(directory, name);
-    if ((mode & TYPE) != REGULAR && (mode & TYPE) != 0) {
-      specialTypes.put(file.inode, mode & TYPE);
+    DiskFile file = registerCreated(directory, name);
+    if ((mode & S_IFMT) != S_IFREG && (mode & S_IFMT) != 0) {
+      specialTypes.put(file.inode, mode & S_IFMT);
     }
     setMode(file, mode);
     return file;
   }
 
-  DiskFile createLink(DiskFile directory, String name, String target) throws IOException {
+  DiskFile createSymlink(DiskFile directory, String name, String target) throws IOException {
     Files.createSymbolicLink(beforeCreate(directory, name), Path.of(target));
-    return created(directory, name);
+    return registerCreated(directory, name);
   }
 
   /** Creates a hard link to {@code file}. */
@@ -264,7 +264,7 @@ final class DiskFiles {
 
   DiskFile createDirectory(DiskFile parent, String name, int mode) throws IOException {
     Files.createDirectory(beforeCreate(parent, name));
-    DiskFile directory = created(parent, name);
+    DiskFile directory = registerCreated(parent, name);
     setMode(directory, mode);
     return directory;
   }
@@ -273,17 +273,18 @@ final class DiskFiles {
     Path path = directory.path().resolve(name);
     model.beforeRemove(path);
     Files.delete(path);
-    forget(directory.children.remove(name), directory, name);
+    onUnlinked(directory.children.remove(name), directory, name);
   }
 
   /**
    * Records the removal of a directory entry. A file without links is kept until it is closed. Its
    * data counts as durable from now on, so that the model does not hold on to its space.
    */
-  private void forget(@Nullable DiskFile file, DiskFile directory, String name) throws IOException {
+  private void onUnlinked(@Nullable DiskFile file, DiskFile directory, String name)
+      throws IOException {
     if (file != null && !file.unlink(directory, name)) {
-      file.delete();
-      linked.remove(file.inode);
+      file.markDeleted();
+      filesByInode.remove(file.inode);
       modelOf(file).forget(file.inode);
       if (!file.isOpen()) {
         files.remove(file.id);
@@ -307,7 +308,7 @@ final class DiskFiles {
       return; // Hard links to the same file: both remain. See rename(2).
     }
     from.children.remove(name);
-    forget(to.children.put(newName, file), to, newName);
+    onUnlinked(to.children.put(newName, file), to, newName);
     file.rename(from, name, to, newName);
   }
 
@@ -315,7 +316,7 @@ final class DiskFiles {
     try (Stream<Path> entries = Files.list(directory.path())) {
       return entries
           .map(entry -> entry.getFileName().toString())
-          .filter(name -> !name.equals(PROBE))
+          .filter(name -> !name.equals(PROBE_FILE_NAME))
           .sorted()
           .toList();
     }
@@ -337,7 +338,7 @@ final class DiskFiles {
   }
 
   /** Extends the file to at least {@code bytes}, as fallocate(2) does. */
-  void reserve(DiskFile file, long bytes) throws IOException {
+  void allocate(DiskFile file, long bytes) throws IOException {
     requireSpace(file.name());
     if (bytes > file.size()) {
       resize(file, bytes);
@@ -345,10 +346,10 @@ final class DiskFiles {
   }
 
   /** Emulates hole punching by writing zeros. The backing file keeps its blocks. */
-  void punch(DiskFile file, long position, long length) throws IOException {
+  void punchHole(DiskFile file, long position, long length) throws IOException {
     long end = Math.min(position + length, file.size());
-    for (long at = position; at < end; at += ZEROS_AT_ONCE) {
-      write(file, ByteBuffer.allocate((int) Math.min(ZEROS_AT_ONCE, end - at)), at);
+    for (long offset = position; offset < end; offset += ZERO_CHUNK_BYTES) {
+      write(file, ByteBuffer.allocate((int) Math.min(ZERO_CHUNK_BYTES, end - offset)), offset);
     }
   }
 
@@ -372,7 +373,7 @@ final class DiskFiles {
   }
 
   private LastErrorException injectedError(String name, int errno) {
-    if (!name.equals(PROBE)) {
+    if (!name.equals(PROBE_FILE_NAME)) {
       lastErrorNanos.set(System.nanoTime());
     }
     return new LastErrorException(errno);
@@ -382,7 +383,7 @@ final class DiskFiles {
   synchronized void close() throws IOException {
     model.close();
     probeModel.close();
-    Files.deleteIfExists(file(ROOT).path().resolve(PROBE));
+    Files.deleteIfExists(file(ROOT_ID).path().resolve(PROBE_FILE_NAME));
   }
 
   /**
@@ -390,27 +391,27 @@ final class DiskFiles {
    * discards all of them or a random part. The probe file always loses all, because it is used to
    * verify the fault.
    */
-  synchronized void nodeIsGone() throws IOException {
+  synchronized void onNodeKilled() throws IOException {
     if (!state.forgetful()) {
       return;
     }
     model.losePower(random, /* losesAll= */ !random.nextBoolean());
     probeModel.losePower(random, /* losesAll= */ true);
-    forgetUndoneNames(file(ROOT));
+    evictStaleEntries(file(ROOT_ID));
   }
 
   /**
    * Forgets the cached entries below {@code directory} that a power loss has changed. The kernel
    * caches none, so it looks the restored ones up again.
    */
-  private void forgetUndoneNames(DiskFile directory) throws IOException {
+  private void evictStaleEntries(DiskFile directory) throws IOException {
     for (String name : List.copyOf(directory.children.keySet())) {
       DiskFile child = Objects.requireNonNull(directory.children.get(name));
       Path path = directory.path().resolve(name);
       if (directory.isDeleted() || !isAt(child, path)) {
-        forget(directory.children.remove(name), directory, name);
+        onUnlinked(directory.children.remove(name), directory, name);
       }
-      forgetUndoneNames(child);
+      evictStaleEntries(child);
     }
   }
 }

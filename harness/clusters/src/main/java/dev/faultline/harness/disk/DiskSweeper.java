@@ -14,8 +14,8 @@ public final class DiskSweeper implements Sweeper {
   private static final String KIND = "disk";
   private static final Path MOUNTS = Path.of("/proc/self/mounts");
 
-  static void note(RunLedger ledger, Path mountPoint) throws IOException {
-    ledger.note(KIND, mountPoint.toString());
+  static void register(RunLedger ledger, Path mountPoint) throws IOException {
+    ledger.register(KIND, mountPoint.toString());
   }
 
   @Override
@@ -45,7 +45,7 @@ public final class DiskSweeper implements Sweeper {
    * writes whitespace and backslashes in paths as octal escapes.
    */
   private static boolean isMounted(Path mountPoint) throws IOException {
-    String written =
+    String escaped =
         mountPoint
             .toString()
             .replace("\\", "\\134")
@@ -55,6 +55,6 @@ public final class DiskSweeper implements Sweeper {
     return new String(Files.readAllBytes(MOUNTS), StandardCharsets.UTF_8)
         .lines()
         .anyMatch(
-            mount -> mount.startsWith(FuseMount.SOURCE + " " + written + " " + FuseMount.TYPE));
+            mount -> mount.startsWith(FuseMount.SOURCE + " " + escaped + " " + FuseMount.TYPE));
   }
 }

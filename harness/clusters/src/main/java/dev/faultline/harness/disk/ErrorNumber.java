@@ -22,7 +22,7 @@ final class ErrorNumber {
   static final int EOPNOTSUPP = 95;
 
   private static final int ENOSYS = 38;
-  private static final int LAST = 133;
+  private static final int MAX_ERRNO = 133;
 
   private static final Map<String, Integer> BY_TEXT = byText();
 
@@ -30,7 +30,7 @@ final class ErrorNumber {
 
   private static Map<String, Integer> byText() {
     ImmutableMap.Builder<String, Integer> numbers = ImmutableMap.builder();
-    for (int number = 1; number <= LAST; number++) {
+    for (int number = 1; number <= MAX_ERRNO; number++) {
       numbers.put(FuseMount.LibC.INSTANCE.strerror(number), number);
     }
     return numbers.buildKeepingLast();

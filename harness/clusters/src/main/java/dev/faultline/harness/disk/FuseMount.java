@@ -8,7 +8,7 @@ import com.sun.jna.NativeLong;
 import com.sun.jna.Pointer;
 import com.sun.jna.ptr.IntByReference;
 import dev.faultline.harness.ExternalCommand;
-import dev.faultline.harness.cluster.FailingDisks;
+import dev.faultline.harness.cluster.DiskFaultSupport;
 import dev.faultline.nemeses.plan.HumanDuration;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,16 +47,16 @@ final class FuseMount {
    * The helper program that mounts for unprivileged users and passes the descriptor over a Unix
    * socket.
    */
-  private static final String HELPER = FailingDisks.HELPER.name();
+  private static final String HELPER = DiskFaultSupport.FUSERMOUNT.name();
 
   /**
    * Offsets of the iovec, the data byte and the control message in the buffer that receives the
    * descriptor. The buffer starts with a {@code struct msghdr}.
    */
-  private static final int VECTOR = 56;
+  private static final int IOVEC_OFFSET = 56;
 
-  private static final int DATA = 72;
-  private static final int CONTROL = 80;
+  private static final int DATA_OFFSET = 72;
+  private static final int CONTROL_OFFSET = 80;
   private static final int CONTROL_BYTES = 24;
 
   interface LibC extends Library {
@@ -66,7 +66,7 @@ final class FuseMount {
 
     int close(int descriptor) throws LastErrorException;
 
-    NativeLong read(int descriptor, Pointer to, NativeLong most) throws LastErrorException;
+    NativeLong read(int descriptor, Pointer to, NativeLong maxBytes) throws LastErrorException;
 
     NativeLong write(int descriptor, Pointer from, NativeLong length) throws LastErrorException;
 
@@ -75,7 +75,7 @@ final class FuseMount {
 
     int umount2(String target, int flags) throws LastErrorException;
 
-    int socketpair(int domain, int type, int protocol, int[] ends) throws LastErrorException;
+    int socketpair(int domain, int type, int protocol, int[] sockets) throws LastErrorException;
 
     int posix_spawnp(
         IntByReference pid,
@@ -106,12 +106,12 @@ final class FuseMount {
    * Mounts a FUSE file system on {@code directory}. A privileged mount is accessible to all users,
    * and an unprivileged one only to the current user.
    */
-  static FuseMount over(Path directory) throws IOException {
+  static FuseMount mountAt(Path directory) throws IOException {
     try {
       return new FuseMount(
-          FailingDisks.mayMount()
+          DiskFaultSupport.mayMount()
               ? mount(directory)
-              : mountThrough(HELPER, directory, HELPER_TIMEOUT));
+              : mountWithHelper(HELPER, directory, HELPER_TIMEOUT));
     } catch (LastErrorException e) {
       throw new IOException(
           "cannot mount a FUSE file system at " + directory + ": " + e.getMessage(), e);
@@ -138,10 +138,10 @@ final class FuseMount {
    * Mounts through the helper and returns the FUSE descriptor. It uses posix_spawnp(3), because a
    * child started by Java cannot inherit the socket.
    */
-  static int mountThrough(String helper, Path directory, Duration timeout) throws IOException {
-    int[] ends = new int[2];
-    LibC.INSTANCE.socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
-    try (Memory message = new Memory(CONTROL + CONTROL_BYTES)) {
+  static int mountWithHelper(String helper, Path directory, Duration timeout) throws IOException {
+    int[] sockets = new int[2];
+    LibC.INSTANCE.socketpair(AF_UNIX, SOCK_STREAM, 0, sockets);
+    try (Memory message = new Memory(CONTROL_OFFSET + CONTROL_BYTES)) {
       IntByReference pid = new IntByReference();
       String options = "nosuid,nodev,fsname=" + SOURCE + ",subtype=" + SOURCE;
       int error =
@@ -151,12 +151,12 @@ final class FuseMount {
               null,
               null,
               new String[] {helper, "-o", options, "--", directory.toString()},
-              new String[] {"_FUSE_COMMFD=" + ends[1]});
-      LibC.INSTANCE.close(ends[1]);
+              new String[] {"_FUSE_COMMFD=" + sockets[1]});
+      LibC.INSTANCE.close(sockets[1]);
       if (error != 0) {
         throw new IOException(helper + " cannot be started, error " + error);
       }
-      if (!awaitReadable(ends[0], timeout)) {
+      if (!awaitReadable(sockets[0], timeout)) {
         LibC.INSTANCE.kill(pid.getValue(), SIGKILL);
         reap(pid.getValue());
         throw new IOException(
@@ -164,20 +164,20 @@ final class FuseMount {
                 .formatted(helper, directory, HumanDuration.format(timeout)));
       }
       message.clear();
-      message.setPointer(16, message.share(VECTOR));
+      message.setPointer(16, message.share(IOVEC_OFFSET));
       message.setLong(24, 1);
-      message.setPointer(32, message.share(CONTROL));
+      message.setPointer(32, message.share(CONTROL_OFFSET));
       message.setLong(40, CONTROL_BYTES);
-      message.setPointer(VECTOR, message.share(DATA));
-      message.setLong(VECTOR + 8, 1);
-      int received = LibC.INSTANCE.recvmsg(ends[0], message, MSG_CMSG_CLOEXEC).intValue();
+      message.setPointer(IOVEC_OFFSET, message.share(DATA_OFFSET));
+      message.setLong(IOVEC_OFFSET + 8, 1);
+      int received = LibC.INSTANCE.recvmsg(sockets[0], message, MSG_CMSG_CLOEXEC).intValue();
       reap(pid.getValue());
       if (received != 1 || message.getLong(40) == 0) {
         throw new IOException(helper + " failed to mount a FUSE file system at " + directory);
       }
-      return message.getInt(CONTROL + 16);
+      return message.getInt(CONTROL_OFFSET + 16);
     } finally {
-      LibC.INSTANCE.close(ends[0]);
+      LibC.INSTANCE.close(sockets[0]);
     }
   }
 
@@ -188,9 +188,9 @@ final class FuseMount {
       pollfd.setInt(0, socket);
       pollfd.setShort(Integer.BYTES, POLLIN);
       while (true) {
-        long leftMillis = Math.max(0, (deadlineNanos - System.nanoTime()) / 1_000_000);
+        long remainingMillis = Math.max(0, (deadlineNanos - System.nanoTime()) / 1_000_000);
         try {
-          return LibC.INSTANCE.poll(pollfd, new NativeLong(1), (int) leftMillis) > 0;
+          return LibC.INSTANCE.poll(pollfd, new NativeLong(1), (int) remainingMillis) > 0;
         } catch (LastErrorException e) {
           if (e.getErrorCode() != EINTR) {
             throw e;
@@ -210,7 +210,7 @@ final class FuseMount {
 
   /** Unmounts {@code directory} lazily. Programs that still use it get errors. */
   static void unmount(Path directory) throws IOException {
-    if (FailingDisks.mayMount()) {
+    if (DiskFaultSupport.mayMount()) {
       try {
         LibC.INSTANCE.umount2(directory.toString(), MNT_FORCE_DETACH);
       } catch (LastErrorException e) {
@@ -229,10 +229,10 @@ final class FuseMount {
    * Blocks until the next request arrives and returns its length, or -1 once the file system is
    * unmounted.
    */
-  int receive(Pointer request, int most) {
+  int receive(Pointer request, int maxBytes) {
     while (true) {
       try {
-        return LibC.INSTANCE.read(device, request, new NativeLong(most)).intValue();
+        return LibC.INSTANCE.read(device, request, new NativeLong(maxBytes)).intValue();
       } catch (LastErrorException e) {
         if (e.getErrorCode() != EINTR && e.getErrorCode() != EAGAIN && e.getErrorCode() != ENOENT) {
           return -1;
@@ -242,16 +242,16 @@ final class FuseMount {
   }
 
   /** Sends a reply. It is dropped if the request was interrupted. */
-  void send(Pointer answer, int length) {
+  void send(Pointer reply, int length) {
     try {
-      LibC.INSTANCE.write(device, answer, new NativeLong(length));
+      LibC.INSTANCE.write(device, reply, new NativeLong(length));
     } catch (LastErrorException unused) {
       // The request was interrupted, or the file system is unmounted.
     }
   }
 
   /** Closes the FUSE descriptor, which fails all pending requests. */
-  void abandon() {
+  void closeDevice() {
     LibC.INSTANCE.close(device);
   }
 }

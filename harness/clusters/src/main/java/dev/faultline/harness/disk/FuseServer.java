@@ -60,15 +60,15 @@ final class FuseServer implements Runnable {
   private static final int MAX_WRITE = 128 * 1024;
   private static final int BUFFER_BYTES = MAX_WRITE + 4096;
   private static final int BLOCK_BYTES = 4096;
-  private static final long NANOS = 1_000_000_000;
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   /** Byte offsets of the fields in a request. */
-  private static final int OPCODE = 4;
+  private static final int OPCODE_OFFSET = 4;
 
-  private static final int UNIQUE = 8;
-  private static final int FILE = 16;
-  private static final int USER = 24;
-  private static final int BODY = 40;
+  private static final int UNIQUE_OFFSET = 8;
+  private static final int NODE_ID_OFFSET = 16;
+  private static final int UID_OFFSET = 24;
+  private static final int BODY_OFFSET = 40;
 
   private static final int OUT_HEADER_BYTES = 16;
   private static final int FATTR_MODE = 1;
@@ -81,34 +81,38 @@ final class FuseServer implements Runnable {
   private final DiskFiles files;
   private final FileStore store;
   private final Map<Long, List<String>> listings = new HashMap<>();
-  private long lastListing;
+  private long lastDirectoryHandle;
 
   FuseServer(FuseMount mount, DiskFiles files) throws IOException {
     this.mount = mount;
     this.files = files;
-    this.store = Files.getFileStore(files.file(DiskFiles.ROOT).path());
+    this.store = Files.getFileStore(files.file(DiskFiles.ROOT_ID).path());
   }
 
   @Override
   public void run() {
     try (Memory request = new Memory(BUFFER_BYTES);
-        Memory answer = new Memory(BUFFER_BYTES)) {
+        Memory reply = new Memory(BUFFER_BYTES)) {
       ByteBuffer in = request.getByteBuffer(0, BUFFER_BYTES).order(ByteOrder.nativeOrder());
-      ByteBuffer out = answer.getByteBuffer(0, BUFFER_BYTES).order(ByteOrder.nativeOrder());
+      ByteBuffer out = reply.getByteBuffer(0, BUFFER_BYTES).order(ByteOrder.nativeOrder());
       for (int length; (length = mount.receive(request, BUFFER_BYTES)) >= 0; ) {
         in.clear().limit(length);
         out.clear().position(OUT_HEADER_BYTES);
-        switch (in.getInt(OPCODE)) {
+        switch (in.getInt(OPCODE_OFFSET)) {
           case FORGET, BATCH_FORGET, INTERRUPT -> {} // These requests take no reply.
-          case FSYNC, FSYNCDIR -> sync(in.getLong(FILE), in.getLong(UNIQUE));
+          case FSYNC, FSYNCDIR -> sync(in.getLong(NODE_ID_OFFSET), in.getLong(UNIQUE_OFFSET));
           default -> {
-            int error = perform(() -> answer(in, out));
-            send(answer, error == 0 ? out.position() : OUT_HEADER_BYTES, error, in.getLong(UNIQUE));
+            int error = perform(() -> dispatch(in, out));
+            send(
+                reply,
+                error == 0 ? out.position() : OUT_HEADER_BYTES,
+                error,
+                in.getLong(UNIQUE_OFFSET));
           }
         }
       }
     } finally {
-      mount.abandon(); // Even after an error here, so that no node hangs forever.
+      mount.closeDevice(); // Even after an error here, so that no node hangs forever.
     }
   }
 
@@ -117,8 +121,8 @@ final class FuseServer implements Runnable {
     Runnable sync =
         () -> {
           int error = perform(() -> files.sync(files.file(file)));
-          try (Memory answer = new Memory(OUT_HEADER_BYTES)) {
-            send(answer, OUT_HEADER_BYTES, error, unique);
+          try (Memory reply = new Memory(OUT_HEADER_BYTES)) {
+            send(reply, OUT_HEADER_BYTES, error, unique);
           }
         };
     if (delay.isZero()) {
@@ -147,74 +151,76 @@ final class FuseServer implements Runnable {
     }
   }
 
-  private void send(Memory answer, int length, int error, long unique) {
-    answer.setInt(0, length);
-    answer.setInt(4, -error);
-    answer.setLong(8, unique);
-    mount.send(answer, length);
+  private void send(Memory reply, int length, int error, long unique) {
+    reply.setInt(0, length);
+    reply.setInt(4, -error);
+    reply.setLong(8, unique);
+    mount.send(reply, length);
   }
 
-  private void answer(ByteBuffer in, ByteBuffer out) throws IOException {
-    int opcode = in.getInt(OPCODE);
+  private void dispatch(ByteBuffer in, ByteBuffer out) throws IOException {
+    int opcode = in.getInt(OPCODE_OFFSET);
     if (opcode == INIT) {
       init(in, out);
       return;
     }
     DiskFile file =
-        files.file(opcode == STATFS || opcode == DESTROY ? DiskFiles.ROOT : in.getLong(FILE));
-    in.position(BODY);
+        files.file(
+            opcode == STATFS || opcode == DESTROY ? DiskFiles.ROOT_ID : in.getLong(NODE_ID_OFFSET));
+    in.position(BODY_OFFSET);
     switch (opcode) {
-      case LOOKUP -> putEntry(in, out, files.find(file, text(in)));
+      case LOOKUP -> putEntry(in, out, files.find(file, readString(in)));
       case GETATTR -> putAttributes(in, out.putLong(0).putLong(0), file);
       case SETATTR -> {
         setattr(file, in);
         putAttributes(in, out.putLong(0).putLong(0), file);
       }
       case MKDIR -> {
-        int mode = in.getInt(BODY);
-        putEntry(in, out, files.createDirectory(file, text(in.position(BODY + 8)), mode));
+        int mode = in.getInt(BODY_OFFSET);
+        putEntry(
+            in, out, files.createDirectory(file, readString(in.position(BODY_OFFSET + 8)), mode));
       }
       case CREATE -> {
-        int mode = in.getInt(BODY + 4);
-        DiskFile created = files.create(file, text(in.position(BODY + 16)), mode);
+        int mode = in.getInt(BODY_OFFSET + 4);
+        DiskFile created = files.create(file, readString(in.position(BODY_OFFSET + 16)), mode);
         created.open();
         putEntry(in, out, created);
         out.putLong(0).putLong(0);
       }
       case MKNOD -> {
-        int mode = in.getInt(BODY);
-        putEntry(in, out, files.create(file, text(in.position(BODY + 16)), mode));
+        int mode = in.getInt(BODY_OFFSET);
+        putEntry(in, out, files.create(file, readString(in.position(BODY_OFFSET + 16)), mode));
       }
-      case SYMLINK -> putEntry(in, out, files.createLink(file, text(in), text(in)));
+      case SYMLINK -> putEntry(in, out, files.createSymlink(file, readString(in), readString(in)));
       case READLINK -> out.put(bytes(Files.readSymbolicLink(file.path()).toString()));
       case LINK -> {
         DiskFile linked = files.file(in.getLong());
-        files.link(linked, file, text(in));
+        files.link(linked, file, readString(in));
         putEntry(in, out, linked);
       }
-      case UNLINK, RMDIR -> files.delete(file, text(in));
-      case RENAME -> files.rename(file, files.file(in.getLong()), text(in), text(in));
+      case UNLINK, RMDIR -> files.delete(file, readString(in));
+      case RENAME -> files.rename(file, files.file(in.getLong()), readString(in), readString(in));
       case OPEN -> {
         file.open();
         out.putLong(0).putLong(0);
       }
       case RELEASE -> files.release(file);
       case READ -> {
-        out.limit(OUT_HEADER_BYTES + Math.min(in.getInt(BODY + 16), MAX_WRITE));
-        file.read(out, in.getLong(BODY + 8));
+        out.limit(OUT_HEADER_BYTES + Math.min(in.getInt(BODY_OFFSET + 16), MAX_WRITE));
+        file.read(out, in.getLong(BODY_OFFSET + 8));
       }
       case WRITE -> {
-        int length = in.getInt(BODY + 16);
-        files.write(file, in.position(BODY + 40), in.getLong(BODY + 8));
+        int length = in.getInt(BODY_OFFSET + 16);
+        files.write(file, in.position(BODY_OFFSET + 40), in.getLong(BODY_OFFSET + 8));
         out.putInt(length).putInt(0);
       }
       case FALLOCATE -> {
-        long from = in.getLong(BODY + 8);
-        long length = in.getLong(BODY + 16);
-        switch (in.getInt(BODY + 24)) {
-          case 0 -> files.reserve(file, from + length);
-          case FALLOC_FL_KEEP_SIZE -> files.reserve(file, 0);
-          case FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE -> files.punch(file, from, length);
+        long from = in.getLong(BODY_OFFSET + 8);
+        long length = in.getLong(BODY_OFFSET + 16);
+        switch (in.getInt(BODY_OFFSET + 24)) {
+          case 0 -> files.allocate(file, from + length);
+          case FALLOC_FL_KEEP_SIZE -> files.allocate(file, 0);
+          case FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE -> files.punchHole(file, from, length);
           default -> throw new LastErrorException(ErrorNumber.EOPNOTSUPP);
         }
       }
@@ -225,8 +231,8 @@ final class FuseServer implements Runnable {
         out.put(new byte[28]);
       }
       case OPENDIR -> {
-        listings.put(++lastListing, DiskFiles.list(file));
-        out.putLong(lastListing).putLong(0);
+        listings.put(++lastDirectoryHandle, DiskFiles.list(file));
+        out.putLong(lastDirectoryHandle).putLong(0);
       }
       case READDIR -> readdir(in, out);
       case RELEASEDIR -> listings.remove(in.getLong());
@@ -236,7 +242,7 @@ final class FuseServer implements Runnable {
   }
 
   private static void init(ByteBuffer in, ByteBuffer out) {
-    int readAhead = in.getInt(BODY + 8);
+    int readAhead = in.getInt(BODY_OFFSET + 8);
     int bigWrites = 1 << 5;
     out.putInt(7).putInt(31).putInt(readAhead).putInt(bigWrites);
     out.putShort((short) 0).putShort((short) 0).putInt(MAX_WRITE).putInt(1);
@@ -248,7 +254,7 @@ final class FuseServer implements Runnable {
   }
 
   /** Reads a NUL-terminated string. */
-  private static String text(ByteBuffer in) {
+  private static String readString(ByteBuffer in) {
     int start = in.position();
     while (in.get() != 0) {}
     byte[] bytes = new byte[in.position() - 1 - start];
@@ -257,16 +263,17 @@ final class FuseServer implements Runnable {
   }
 
   private void setattr(DiskFile file, ByteBuffer in) throws IOException {
-    int valid = in.getInt(BODY);
+    int valid = in.getInt(BODY_OFFSET);
     if ((valid & FATTR_SIZE) != 0) {
-      files.resize(file, in.getLong(BODY + 16));
+      files.resize(file, in.getLong(BODY_OFFSET + 16));
     }
     if ((valid & FATTR_MODE) != 0) {
-      DiskFiles.setMode(file, in.getInt(BODY + 68));
+      DiskFiles.setMode(file, in.getInt(BODY_OFFSET + 68));
     }
     if ((valid & FATTR_MTIME) != 0) {
-      Instant changed = Instant.ofEpochSecond(in.getLong(BODY + 40), in.getInt(BODY + 60));
-      DiskFiles.setModifiedTime(file, FileTime.from(changed));
+      Instant modifiedTime =
+          Instant.ofEpochSecond(in.getLong(BODY_OFFSET + 40), in.getInt(BODY_OFFSET + 60));
+      DiskFiles.setModifiedTime(file, FileTime.from(modifiedTime));
     }
   }
 
@@ -285,22 +292,24 @@ final class FuseServer implements Runnable {
    * a node can run as any user.
    */
   private void putAttributes(ByteBuffer in, ByteBuffer out, DiskFile file) throws IOException {
-    DiskFiles.Attributes known = files.attributes(file);
-    long changedNanos = known.changed().to(TimeUnit.NANOSECONDS);
-    long seconds = Math.floorDiv(changedNanos, NANOS);
-    int nanos = (int) Math.floorMod(changedNanos, NANOS);
-    out.putLong(file.id).putLong(known.sizeBytes()).putLong(Math.ceilDiv(known.sizeBytes(), 512));
+    DiskFiles.Attributes attributes = files.attributes(file);
+    long modifiedNanos = attributes.modifiedTime().to(TimeUnit.NANOSECONDS);
+    long seconds = Math.floorDiv(modifiedNanos, NANOS_PER_SECOND);
+    int nanos = (int) Math.floorMod(modifiedNanos, NANOS_PER_SECOND);
+    out.putLong(file.id)
+        .putLong(attributes.sizeBytes())
+        .putLong(Math.ceilDiv(attributes.sizeBytes(), 512));
     out.putLong(seconds).putLong(seconds).putLong(seconds);
     out.putInt(nanos).putInt(nanos).putInt(nanos);
-    out.putInt(known.mode()).putInt(file.links());
-    out.putInt(in.getInt(USER)).putInt(in.getInt(USER + 4));
+    out.putInt(attributes.mode()).putInt(file.linkCount());
+    out.putInt(in.getInt(UID_OFFSET)).putInt(in.getInt(UID_OFFSET + 4));
     out.putInt(0).putInt(BLOCK_BYTES).putInt(0);
   }
 
   private void readdir(ByteBuffer in, ByteBuffer out) {
-    List<String> names = listings.getOrDefault(in.getLong(BODY), List.of());
-    int maxBytes = Math.min(in.getInt(BODY + 16), MAX_WRITE);
-    for (int i = (int) in.getLong(BODY + 8); i < names.size(); i++) {
+    List<String> names = listings.getOrDefault(in.getLong(BODY_OFFSET), List.of());
+    int maxBytes = Math.min(in.getInt(BODY_OFFSET + 16), MAX_WRITE);
+    for (int i = (int) in.getLong(BODY_OFFSET + 8); i < names.size(); i++) {
       byte[] name = bytes(names.get(i));
       int padding = -name.length & 7;
       if (out.position() - OUT_HEADER_BYTES + 24 + name.length + padding > maxBytes) {

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class NodeDisk {
 
   /** Suffix that is appended to the name of the data directory to form the mount point. */
-  public static final String SUFFIX = ".disk";
+  public static final String MOUNT_POINT_SUFFIX = ".disk";
 
-  private static final long STOPS_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long EXIT_AFTER_ERROR_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final Path nodePath;
@@ -44,7 +44,7 @@ public final class NodeDisk {
   }
 
   /** Returns a disk that is a plain directory on the host, without fault injection. */
-  public static NodeDisk ofTheMachine(Path data) {
+  public static NodeDisk plainDirectory(Path data) {
     return new NodeDisk(data.toAbsolutePath(), null);
   }
 
@@ -56,7 +56,7 @@ public final class NodeDisk {
    */
   public static NodeDisk mount(Path data, RunLedger ledger, RandomGenerator random)
       throws IOException {
-    DiskSweeper.note(ledger, createMountPoint(data));
+    DiskSweeper.register(ledger, createMountPoint(data));
     return mount(data, random);
   }
 
@@ -66,7 +66,8 @@ public final class NodeDisk {
    */
   private static Path createMountPoint(Path data) throws IOException {
     Files.createDirectories(data);
-    return Files.createDirectories(data.resolveSibling(data.getFileName() + SUFFIX)).toRealPath();
+    return Files.createDirectories(data.resolveSibling(data.getFileName() + MOUNT_POINT_SUFFIX))
+        .toRealPath();
   }
 
   /**
@@ -75,7 +76,7 @@ public final class NodeDisk {
   static NodeDisk mount(Path data, RandomGenerator random) throws IOException {
     Path mountPoint = createMountPoint(data);
     DiskFiles files = new DiskFiles(data, random);
-    FuseMount mount = FuseMount.over(mountPoint);
+    FuseMount mount = FuseMount.mountAt(mountPoint);
     Thread.ofPlatform()
         .daemon()
         .name("disk-" + data.getFileName())
@@ -84,11 +85,11 @@ public final class NodeDisk {
   }
 
   /** Returns the absolute path of the directory in which the node must store its data. */
-  public Path place() {
+  public Path dataDirectory() {
     return nodePath;
   }
 
-  public boolean canFail() {
+  public boolean supportsFaults() {
     return files != null;
   }
 
@@ -103,7 +104,7 @@ public final class NodeDisk {
    * Starts a new incarnation of the node. The returned supplier, which any thread may call, reports
    * whether that incarnation has received an injected disk error, which would explain its exit.
    */
-  public BooleanSupplier nodeBegins() throws IOException {
+  public BooleanSupplier beginIncarnation() throws IOException {
     return files == null ? () -> false : files.beginIncarnation();
   }
 
@@ -111,9 +112,9 @@ public final class NodeDisk {
    * Notifies the disk that the node is down. If the disk is set to lose unsynced writes, it
    * discards them now.
    */
-  public void nodeIsGone() throws IOException {
+  public void onNodeKilled() throws IOException {
     if (files != null) {
-      files.nodeIsGone();
+      files.onNodeKilled();
     }
   }
 
@@ -129,7 +130,7 @@ public final class NodeDisk {
 
   /** Deletes all of the node's files, durably. The node must be down. */
   public void erase() throws IOException {
-    FileTree.empty(nodePath);
+    FileTree.deleteContents(nodePath);
     if (files != null) {
       files.onErased();
     }
@@ -140,14 +141,14 @@ public final class NodeDisk {
    * exit because of it. If the new state injects no errors, this therefore blocks until the node
    * has exited or has survived the error by three seconds.
    */
-  public void become(DiskState state, BooleanSupplier nodeRuns) throws IOException {
+  public void setState(DiskState state, BooleanSupplier isNodeRunning) throws IOException {
     files().setState(state);
-    if (!nodeRuns.getAsBoolean()) {
-      nodeIsGone();
+    if (!isNodeRunning.getAsBoolean()) {
+      onNodeKilled();
     }
-    while (!state.refuses()
-        && nodeRuns.getAsBoolean()
-        && files().hasReturnedErrorWithin(STOPS_WITHIN_NANOS)) {
+    while (!state.returnsErrors()
+        && isNodeRunning.getAsBoolean()
+        && files().hasReturnedErrorWithin(EXIT_AFTER_ERROR_TIMEOUT_NANOS)) {
       LockSupport.parkNanos(POLL_NANOS);
     }
   }
@@ -156,8 +157,8 @@ public final class NodeDisk {
    * Probes the disk by writing and syncing a file, and returns the observed state. The loss of
    * unsynced writes can be observed only while the node is down.
    */
-  public DiskState tryOut(boolean nodeRuns) throws IOException {
-    Path probe = nodePath.resolve(DiskFiles.PROBE);
+  public DiskState probe(boolean isNodeRunning) throws IOException {
+    Path probe = nodePath.resolve(DiskFiles.PROBE_FILE_NAME);
     long startedNanos = System.nanoTime();
     try (FileChannel file = FileChannel.open(probe, CREATE, TRUNCATE_EXISTING, WRITE)) {
       file.write(ByteBuffer.allocate(1), 0);
@@ -167,11 +168,11 @@ public final class NodeDisk {
       boolean full = ErrorNumber.of(e) == ErrorNumber.ENOSPC;
       return new DiskState(Duration.ZERO, full, !full, false);
     }
-    Duration taken = Duration.ofNanos(System.nanoTime() - startedNanos);
-    if (!nodeRuns) {
-      nodeIsGone();
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - startedNanos);
+    if (!isNodeRunning) {
+      onNodeKilled();
     }
-    return new DiskState(taken, false, false, Files.size(probe) == 1);
+    return new DiskState(elapsed, false, false, Files.size(probe) == 1);
   }
 
   /** Unmounts the disk, keeping its data. */

@@ -26,10 +26,10 @@ class CapturedOutput extends ResultCallback.Adapter<Frame> {
 
   @Override
   public final synchronized void onNext(Frame frame) {
-    ByteBuffer before = undecoded.getOrDefault(frame.getStreamType(), ByteBuffer.allocate(0));
+    ByteBuffer leftover = undecoded.getOrDefault(frame.getStreamType(), ByteBuffer.allocate(0));
     ByteBuffer bytes =
-        ByteBuffer.allocate(before.remaining() + frame.getPayload().length)
-            .put(before)
+        ByteBuffer.allocate(leftover.remaining() + frame.getPayload().length)
+            .put(leftover)
             .put(frame.getPayload())
             .flip();
     CharBuffer chars = CharBuffer.allocate(bytes.remaining());

@@ -27,10 +27,10 @@ import java.util.stream.IntStream;
 record ClusterNetwork(String id, Subnet subnet) {
 
   /** A file that container engines create in every container. */
-  private static final Path IN_A_CONTAINER = Path.of("/.dockerenv");
+  private static final Path CONTAINER_MARKER_FILE = Path.of("/.dockerenv");
 
-  private static final int TRIES = 30;
-  private static final int FIRST_NODE = 11;
+  private static final int MAX_ATTEMPTS = 30;
+  private static final int FIRST_NODE_OFFSET = 11;
 
   /** Another live run has the same id, as Faultline processes in two containers can. */
   static final class NameTakenException extends EnvironmentException {
@@ -60,7 +60,7 @@ record ClusterNetwork(String id, Subnet subnet) {
       throws EnvironmentException {
     HostRoutes routes = HostRoutes.read();
     if (required.filter(routes::overlaps).isPresent()) {
-      throw inUse(required.get());
+      throw subnetInUseError(required.get());
     }
     for (int attempt = 1; ; attempt++) {
       Subnet subnet = required.isPresent() ? required.get() : Subnet.of(routes.freePrefix(random));
@@ -77,7 +77,7 @@ record ClusterNetwork(String id, Subnet subnet) {
                         .withConfig(
                             new Network.Ipam.Config()
                                 .withSubnet(subnet.toString())
-                                .withGateway(Subnet.text(subnet.gateway()))))
+                                .withGateway(Subnet.formatAddress(subnet.gateway()))))
                 .exec()
                 .getId();
         return new ClusterNetwork(id, subnet);
@@ -86,9 +86,9 @@ record ClusterNetwork(String id, Subnet subnet) {
           throw new NameTakenException(runId, e);
         }
         if (required.isPresent() && String.valueOf(e.getMessage()).contains("overlap")) {
-          throw inUse(subnet);
+          throw subnetInUseError(subnet);
         }
-        if (attempt == TRIES || !String.valueOf(e.getMessage()).contains("overlap")) {
+        if (attempt == MAX_ATTEMPTS || !String.valueOf(e.getMessage()).contains("overlap")) {
           throw new EnvironmentException(
               "cannot create a Docker network for the cluster: " + e.getMessage(),
               "List the networks with 'docker network ls', and remove those you no longer need.",
@@ -98,7 +98,7 @@ record ClusterNetwork(String id, Subnet subnet) {
     }
   }
 
-  private static EnvironmentException inUse(Subnet subnet) {
+  private static EnvironmentException subnetInUseError(Subnet subnet) {
     return new EnvironmentException(
         "the subnet " + subnet + " of the services' 'ipv4_address' is in use on this machine",
         "Find its user with 'ip route' and 'docker network ls'. Wait for another run of this file to"
@@ -110,7 +110,7 @@ record ClusterNetwork(String id, Subnet subnet) {
    * containers can reach this machine's listening ports at that address.
    */
   String gateway() {
-    return Subnet.text(subnet.gateway());
+    return Subnet.formatAddress(subnet.gateway());
   }
 
   /**
@@ -131,8 +131,8 @@ record ClusterNetwork(String id, Subnet subnet) {
    * Returns whether the harness runs in a container from which it can reach neither the network nor
    * the ports that the engine publishes.
    */
-  boolean isOutOfReach() {
-    return Files.exists(IN_A_CONTAINER) && !isOnThisMachine();
+  boolean isUnreachable() {
+    return Files.exists(CONTAINER_MARKER_FILE) && !isOnThisMachine();
   }
 
   /** Returns the address of each service: its static one, or else the next free one. */
@@ -145,7 +145,7 @@ record ClusterNetwork(String id, Subnet subnet) {
     int size = ~subnet.mask() + 1;
     PrimitiveIterator.OfInt free =
         IntStream.range(0, size)
-            .map(i -> subnet.base() + (FIRST_NODE + i) % size)
+            .map(i -> subnet.base() + (FIRST_NODE_OFFSET + i) % size)
             .filter(address -> subnet.isAssignable(address) && !reserved.contains(address))
             .iterator();
     Map<String, String> addresses = new LinkedHashMap<>();
@@ -157,7 +157,8 @@ record ClusterNetwork(String id, Subnet subnet) {
             "Use fewer services or replicas, or a larger subnet for the static addresses.");
       }
       addresses.put(
-          service.name(), Subnet.text(fixed.isPresent() ? fixed.get().address() : free.nextInt()));
+          service.name(),
+          Subnet.formatAddress(fixed.isPresent() ? fixed.get().address() : free.nextInt()));
     }
     return addresses;
   }

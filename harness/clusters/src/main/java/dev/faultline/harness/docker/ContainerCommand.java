@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 /** A command to run inside a running container, as with {@code docker exec}. */
 record ContainerCommand(List<String> argv) {
 
-  private static final long SECONDS = 8;
+  private static final long TIMEOUT_SECONDS = 8;
 
   /**
    * Runs the command in {@code container}, blocks until it exits, and returns its combined output.
@@ -26,10 +26,10 @@ record ContainerCommand(List<String> argv) {
               .withAttachStderr(true)
               .exec()
               .getId();
-      boolean over =
-          client.execStartCmd(exec).exec(output).awaitCompletion(SECONDS, TimeUnit.SECONDS);
+      boolean completed =
+          client.execStartCmd(exec).exec(output).awaitCompletion(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       Long code = client.inspectExecCmd(exec).exec().getExitCodeLong();
-      if (!over || code == null || code != 0) {
+      if (!completed || code == null || code != 0) {
         throw new IOException(output.text().strip());
       }
       return output.text();

@@ -4,10 +4,10 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
-import dev.faultline.harness.commands.CommandEnd;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
+import dev.faultline.harness.commands.TestCommandResult;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.system.ProgramOutput;
 import java.io.IOException;
@@ -39,7 +39,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
  * @param output the service's output directory
  * @param exitWatch returns a test of whether the container's current incarnation has since been
  *     killed or has exited
- * @param started the number of commands started so far
+ * @param startedCount the number of commands started so far
  */
 record ContainerCommands(
     DockerClient client,
@@ -49,10 +49,10 @@ record ContainerCommands(
     Executor workers,
     ProgramOutput output,
     Supplier<BooleanSupplier> exitWatch,
-    AtomicInteger started)
+    AtomicInteger startedCount)
     implements CommandRunner {
 
-  private static final int EXECUTABLE = 0111;
+  private static final int EXECUTE_BITS = 0111;
 
   /** Exit codes from this one on come from a signal or from the container runtime. */
   private static final int FIRST_RESERVED_EXIT_CODE = 125;
@@ -63,13 +63,13 @@ record ContainerCommands(
   /**
    * The environment variable that identifies the processes of one command and their descendants.
    */
-  private static final String MARK = "FAULTLINE_COMMAND";
+  private static final String MARKER_VARIABLE = "FAULTLINE_COMMAND";
 
   /**
    * A script that kills all marked processes, and repeats until it finds none, since they may fork
    * meanwhile. It keeps trying for two seconds if the first process has not started yet.
    */
-  private static final String END_MARKED =
+  private static final String KILL_MARKED_SCRIPT =
       """
       looks=20
       while [ $looks -gt 0 ]; do
@@ -88,7 +88,9 @@ record ContainerCommands(
           List<TestCommand> found = new ArrayList<>();
           try (TarArchiveInputStream files =
               new TarArchiveInputStream(
-                  client.copyArchiveFromContainerCmd(container, ComposeFile.COMMANDS).exec())) {
+                  client
+                      .copyArchiveFromContainerCmd(container, ComposeFile.TEST_COMMANDS_DIRECTORY)
+                      .exec())) {
             for (TarArchiveEntry file = files.getNextEntry();
                 file != null;
                 file = files.getNextEntry()) {
@@ -112,7 +114,7 @@ record ContainerCommands(
   private static Optional<TestCommand> command(TarArchiveEntry file) {
     Path path = Path.of(file.getName());
     boolean isExecutable =
-        file.isSymbolicLink() || (file.isFile() && (file.getMode() & EXECUTABLE) != 0);
+        file.isSymbolicLink() || (file.isFile() && (file.getMode() & EXECUTE_BITS) != 0);
     return isExecutable && path.getNameCount() == 3
         ? TestCommand.of(path.getName(1).toString(), path.getFileName().toString())
         : Optional.empty();
@@ -120,37 +122,43 @@ record ContainerCommands(
 
   @Override
   public RunningCommand start(TestCommand command, Map<String, String> environment) {
-    int number = started.incrementAndGet();
-    Map<String, String> all = ProgramOutput.ofCommand(ContainerFactory.OUTPUT, number);
-    all.putAll(environment);
-    String mark = name + "-" + number;
-    all.put(MARK, mark);
-    Execution execution = new Execution(mark, number);
-    workers.execute(() -> execution.begin(command, all));
+    int number = startedCount.incrementAndGet();
+    Map<String, String> variables =
+        ProgramOutput.commandEnvironment(ContainerFactory.OUTPUT_MOUNT_POINT, number);
+    variables.putAll(environment);
+    String marker = name + "-" + number;
+    variables.put(MARKER_VARIABLE, marker);
+    Execution execution = new Execution(marker, number);
+    workers.execute(() -> execution.launch(command, variables));
     return execution;
   }
 
   private final class Execution extends CapturedOutput implements RunningCommand {
 
-    private final String mark;
-    private final CompletableFuture<CommandEnd> end = new CompletableFuture<>();
-    private final CompletableFuture<Execution> begun = new CompletableFuture<>();
+    private final String marker;
+    private final CompletableFuture<TestCommandResult> end = new CompletableFuture<>();
+    private final CompletableFuture<Execution> launched = new CompletableFuture<>();
     private final int number;
     private final BooleanSupplier containerExited = exitWatch.get();
     private volatile String id = "";
     private volatile boolean isCancelled;
 
-    Execution(String mark, int number) {
+    Execution(String marker, int number) {
       this.number = number;
-      this.mark = mark;
+      this.marker = marker;
     }
 
-    void begin(TestCommand command, Map<String, String> environment) {
+    void launch(TestCommand command, Map<String, String> environment) {
       try {
         id =
             client
                 .execCreateCmd(container)
-                .withCmd(ComposeFile.COMMANDS + "/" + command.template() + "/" + command.file())
+                .withCmd(
+                    ComposeFile.TEST_COMMANDS_DIRECTORY
+                        + "/"
+                        + command.template()
+                        + "/"
+                        + command.file())
                 .withEnv(
                     environment.entrySet().stream()
                         .map(entry -> entry.getKey() + "=" + entry.getValue())
@@ -160,7 +168,7 @@ record ContainerCommands(
                 .exec()
                 .getId();
         client.execStartCmd(id).exec(this);
-        begun.complete(this);
+        launched.complete(this);
       } catch (RuntimeException e) { // From the Docker client or its transport.
         end.completeExceptionally(
             new IOException("cannot run " + command + ": " + e.getMessage(), e));
@@ -196,7 +204,7 @@ record ContainerCommands(
         if (code == 0) {
           output.commandSucceeded(number);
         }
-        end.complete(new CommandEnd(code.intValue(), text()));
+        end.complete(new TestCommandResult(code.intValue(), text()));
       } catch (IOException | RuntimeException e) {
         end.completeExceptionally(e);
       }
@@ -222,7 +230,7 @@ record ContainerCommands(
     }
 
     @Override
-    public CompletionStage<CommandEnd> end() {
+    public CompletionStage<TestCommandResult> onExit() {
       return end.minimalCompletionStage();
     }
 
@@ -233,10 +241,10 @@ record ContainerCommands(
     @Override
     public void cancel() {
       isCancelled = true;
-      var unused = begun.thenAcceptAsync(Execution::endProcesses, workers);
+      var unused = launched.thenAcceptAsync(Execution::killProcesses, workers);
     }
 
-    private void endProcesses() {
+    private void killProcesses() {
       if (end.isDone()) {
         return;
       }
@@ -246,7 +254,7 @@ record ContainerCommands(
             client
                 .createContainerCmd(Pod.IMAGE)
                 .withLabels(labels)
-                .withCmd("sh", "-c", END_MARKED, MARK + "=" + mark)
+                .withCmd("sh", "-c", KILL_MARKED_SCRIPT, MARKER_VARIABLE + "=" + marker)
                 .withHostConfig(
                     HostConfig.newHostConfig()
                         .withPidMode("container:" + container)

@@ -31,10 +31,11 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
  *
  * @param directory the data directory in the container. If it is empty, as for a Compose service,
  *     the data is in the container's writable volumes, all of which belong to the run
- * @param shared the mount points of the volumes that other containers use too. Damage there would
- *     not be limited to this node
+ * @param sharedMountPoints the mount points of the volumes that other containers use too. Damage
+ *     there would not be limited to this node
  */
-record ContainerData(DockerClient client, String id, String directory, List<Path> shared) {
+record ContainerData(
+    DockerClient client, String id, String directory, List<Path> sharedMountPoints) {
 
   /** Returns the mount points of {@code node} whose files another of {@code services} can see. */
   static List<Path> sharedMounts(String node, Map<String, List<ServiceMount>> services) {
@@ -49,14 +50,14 @@ record ContainerData(DockerClient client, String id, String directory, List<Path
   }
 
   /** A file in the container: its absolute path, and its owner and mode. */
-  private record Original(Path path, TarArchiveEntry entry) {}
+  private record ContainerFile(Path path, TarArchiveEntry entry) {}
 
   private List<Path> writableVolumes() {
     return mounts().stream()
         .filter(
             mount -> !Strings.isNullOrEmpty(mount.getName()) && Boolean.TRUE.equals(mount.getRW()))
         .map(ContainerData::target)
-        .filter(target -> !shared.contains(target))
+        .filter(target -> !sharedMountPoints.contains(target))
         .toList();
   }
 
@@ -82,7 +83,7 @@ record ContainerData(DockerClient client, String id, String directory, List<Path
   Optional<Damage> corrupt(Corruption corruption) throws IOException {
     Path copy = Files.createTempDirectory("faultline-data");
     try {
-      Map<String, Original> originals = download(copy, corruption);
+      Map<String, ContainerFile> originals = download(copy, corruption);
       Optional<Damage> damage = corruption.apply(copy);
       if (damage.isPresent()) {
         String file = damage.get().file();
@@ -95,14 +96,15 @@ record ContainerData(DockerClient client, String id, String directory, List<Path
   }
 
   /** Copies the regular files that may be damaged, and returns them by their relative paths. */
-  private Map<String, Original> download(Path into, Corruption corruption) throws IOException {
+  private Map<String, ContainerFile> download(Path destination, Corruption corruption)
+      throws IOException {
     Path base = Path.of(directory.isEmpty() ? "/" : directory);
     List<Path> mountPoints = mounts().stream().map(ContainerData::target).toList();
     List<Path> roots = directory.isEmpty() ? writableVolumes() : List.of(base);
-    Map<String, Original> originals = new LinkedHashMap<>();
+    Map<String, ContainerFile> originals = new LinkedHashMap<>();
     for (Path root : roots) {
       // The archive includes what is mounted below the root, which may be a directory of the host.
-      List<Path> foreign =
+      List<Path> nestedMounts =
           mountPoints.stream()
               .filter(point -> point.startsWith(root) && !point.equals(root))
               .toList();
@@ -114,11 +116,11 @@ record ContainerData(DockerClient client, String id, String directory, List<Path
           String name = base.relativize(path).toString();
           if (entry.getLinkFlag() == TarConstants.LF_NORMAL
               && path.startsWith(root)
-              && foreign.stream().noneMatch(path::startsWith)
+              && nestedMounts.stream().noneMatch(path::startsWith)
               && corruption.includes(name)) {
-            Files.createDirectories(into.resolve(name).getParent());
-            Files.copy(tar, into.resolve(name));
-            originals.put(name, new Original(path, entry));
+            Files.createDirectories(destination.resolve(name).getParent());
+            Files.copy(tar, destination.resolve(name));
+            originals.put(name, new ContainerFile(path, entry));
           }
         }
       } catch (NotFoundException unused) {
@@ -128,7 +130,7 @@ record ContainerData(DockerClient client, String id, String directory, List<Path
     return originals;
   }
 
-  private void upload(Path file, Original original, Path scratch) throws IOException {
+  private void upload(Path file, ContainerFile original, Path scratch) throws IOException {
     TarArchiveEntry entry = new TarArchiveEntry(String.valueOf(original.path().getFileName()));
     entry.setSize(Files.size(file));
     entry.setUserId(original.entry().getLongUserId());

@@ -36,7 +36,7 @@ final class ContainerFactory {
    * The mount point, inside the container, of the directory from which Faultline reads the
    * program's output files.
    */
-  static final String OUTPUT = "/faultline";
+  static final String OUTPUT_MOUNT_POINT = "/faultline";
 
   private final DockerInfrastructure infrastructure;
   private final DockerClient client;
@@ -46,7 +46,7 @@ final class ContainerFactory {
   private final NodeDisk disk;
 
   /** How often the node's volumes have been discarded. */
-  private int erasures;
+  private int eraseCount;
 
   ContainerFactory(
       DockerInfrastructure infrastructure,
@@ -64,14 +64,14 @@ final class ContainerFactory {
 
   /** Makes later containers use new volumes. */
   void discardVolumes() {
-    erasures++;
+    eraseCount++;
   }
 
   /** Creates an unnamed container that has the data of {@code previous}. */
   ContainerHandle createWithData(Service service, Launch launch, ContainerHandle previous)
       throws IOException {
     ContainerHandle created = create(service, launch, hasUpgrade() ? previous.id() : null);
-    if (!hasUpgrade() && !disk.canFail()) {
+    if (!hasUpgrade() && !disk.supportsFaults()) {
       copyData(service.image().dataDirectory(), previous.id(), created.id());
     }
     return created;
@@ -89,9 +89,13 @@ final class ContainerFactory {
    */
   private ContainerHandle create(Service service, Launch launch, @Nullable String volumesFrom)
       throws IOException {
-    output.create(/* withHistories= */ service.usesNames());
+    output.create(/* withHistories= */ service.usesHostNames());
     List<String> environment =
-        launch.with(ProgramOutput.ofNode(OUTPUT)).environment().entrySet().stream()
+        launch
+            .with(ProgramOutput.nodeEnvironment(OUTPUT_MOUNT_POINT))
+            .environment()
+            .entrySet()
+            .stream()
             .map(entry -> entry.getKey() + "=" + entry.getValue())
             .toList();
     ContainerImage image = service.image();
@@ -159,16 +163,20 @@ final class ContainerFactory {
     List<Mount> mounts = mounts(service);
     if (hasUpgrade()) {
       // The engine drops an anonymous mount with its first container, even if another one uses it.
-      mounts.replaceAll(mount -> infrastructure.mounts.named(mount, node + "." + erasures));
+      mounts.replaceAll(
+          mount -> infrastructure.mounts.toNamedVolume(mount, node + "." + eraseCount));
     }
     if (volumesFrom != null) { // Those that the image declares, as 'docker compose up' keeps them.
       host.withVolumesFrom(new VolumesFrom(volumesFrom));
     }
     if (outputDirectory.contains(":")) {
       mounts.add(
-          new Mount().withType(MountType.BIND).withSource(outputDirectory).withTarget(OUTPUT));
+          new Mount()
+              .withType(MountType.BIND)
+              .withSource(outputDirectory)
+              .withTarget(OUTPUT_MOUNT_POINT));
     } else {
-      host.withBinds(new Bind(outputDirectory, new Volume(OUTPUT)));
+      host.withBinds(new Bind(outputDirectory, new Volume(OUTPUT_MOUNT_POINT)));
     }
     return host.withMounts(mounts);
   }
@@ -179,14 +187,14 @@ final class ContainerFactory {
         .mounts()
         .forEach(mount ->
             mounts.add(
-                erasures > 0
+                eraseCount > 0
                     ? infrastructure.mounts.resolveErased(mount)
                     : infrastructure.mounts.resolve(mount)));
-    if (disk.canFail()) {
+    if (disk.supportsFaults()) {
       mounts.add(
           new Mount()
               .withType(MountType.BIND)
-              .withSource(disk.place().toString())
+              .withSource(disk.dataDirectory().toString())
               .withTarget(service.image().dataDirectory()));
     } else if (hasUpgrade() && !service.image().dataDirectory().isEmpty()) {
       // The container of the next version takes the volume over, which is faster than a copy.

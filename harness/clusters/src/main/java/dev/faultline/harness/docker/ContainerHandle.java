@@ -39,7 +39,7 @@ record ContainerHandle(DockerClient client, String id, String node) {
 
   boolean hasReached(ClusterNode.Milestone milestone) throws IOException {
     InspectContainerResponse.ContainerState state = state();
-    boolean runs = Boolean.TRUE.equals(state.getRunning());
+    boolean running = Boolean.TRUE.equals(state.getRunning());
     return switch (milestone) {
       case STARTED -> true;
       case HEALTHY -> {
@@ -51,10 +51,10 @@ record ContainerHandle(DockerClient client, String id, String node) {
         yield HEALTHY.equals(state.getHealth().getStatus());
       }
       case COMPLETED -> {
-        if (!runs && !Long.valueOf(0).equals(state.getExitCodeLong())) {
+        if (!running && !Long.valueOf(0).equals(state.getExitCodeLong())) {
           throw new IOException(node + " exited with code " + state.getExitCodeLong());
         }
-        yield !runs;
+        yield !running;
       }
     };
   }

@@ -23,16 +23,16 @@ import java.util.function.IntPredicate;
  */
 final class ContainerIncarnation {
 
-  private static final long LOG_COMPLETE_WITHIN_SECONDS = 3;
+  private static final long LOG_TIMEOUT_SECONDS = 3;
 
   private final DockerClient client;
   private final String id;
   private final String node;
-  private final EngineWatch watch;
+  private final EngineMonitor watch;
   private final BooleanSupplier diskCausedExit;
   private final IntPredicate isExitAcceptable;
   private final NodeLogWriter output;
-  private volatile AllowedExit allowed = AllowedExit.NONE;
+  private volatile AllowedExit allowedExit = AllowedExit.NONE;
   private volatile boolean hasExited;
   private volatile boolean isKilled;
   private volatile boolean exitConfirmed;
@@ -48,7 +48,7 @@ final class ContainerIncarnation {
       String id,
       String node,
       Path log,
-      EngineWatch watch,
+      EngineMonitor watch,
       BooleanSupplier diskCausedExit,
       IntPredicate isExitAcceptable)
       throws IOException {
@@ -65,7 +65,7 @@ final class ContainerIncarnation {
    * Attaches to the container's output and starts logging it. The container need not be running
    * yet.
    */
-  void listen() {
+  void attachOutput() {
     client
         .attachContainerCmd(id)
         .withStdOut(true)
@@ -73,37 +73,37 @@ final class ContainerIncarnation {
         .withFollowStream(true)
         .exec(output);
     try {
-      output.awaitStarted(LOG_COMPLETE_WITHIN_SECONDS, TimeUnit.SECONDS);
+      output.awaitStarted(LOG_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
     }
   }
 
   /** Registers a callback for the exit of the running container. Does not block. */
-  void awaitEnd() {
-    client.waitContainerCmd(id).exec(new EndCallback());
+  void watchForExit() {
+    client.waitContainerCmd(id).exec(new ExitCallback());
   }
 
-  private final class EndCallback extends ResultCallback.Adapter<WaitResponse> {
+  private final class ExitCallback extends ResultCallback.Adapter<WaitResponse> {
 
     @Override
-    public void onNext(WaitResponse end) {
+    public void onNext(WaitResponse exit) {
       hasExited = true;
       awaitLog();
-      if (allowed.includes(end.getStatusCode()) || diskCausedExit.getAsBoolean()) {
+      if (allowedExit.includes(exit.getStatusCode()) || diskCausedExit.getAsBoolean()) {
         return;
       }
-      if (isExitAcceptable.test(end.getStatusCode())) {
-        allowed = AllowedExit.ANY;
+      if (isExitAcceptable.test(exit.getStatusCode())) {
+        allowedExit = AllowedExit.ANY;
       } else {
-        exitConfirmed = watch.exited(new NodeExit(node, end.getStatusCode()));
+        exitConfirmed = watch.reportExit(new NodeExit(node, exit.getStatusCode()));
       }
     }
 
     @Override
     public void onError(Throwable failure) {
-      if (!hasExited && allowed == AllowedExit.NONE) {
-        watch.lostSight(failure);
+      if (!hasExited && allowedExit == AllowedExit.NONE) {
+        watch.reportMonitoringFailure(failure);
       }
       super.onError(failure);
     }
@@ -111,23 +111,23 @@ final class ContainerIncarnation {
 
   /** Records that Faultline is about to kill or stop this incarnation. */
   void markKilled() {
-    allowed = AllowedExit.ANY;
+    allowedExit = AllowedExit.ANY;
     isKilled = true;
   }
 
   /** Returns whether this incarnation has exited, or is being killed. */
-  boolean isOver() {
+  boolean isExitedOrKilled() {
     return hasExited || isKilled;
   }
 
   /** Sets which exits of this incarnation are expected from now on. */
-  void mayEnd(AllowedExit exits) {
-    allowed = isKilled ? AllowedExit.ANY : exits;
+  void setAllowedExit(AllowedExit exits) {
+    allowedExit = isKilled ? AllowedExit.ANY : exits;
   }
 
   /** Returns whether an exit is expected, or is explained by an injected disk error. */
   boolean isExitExpected() {
-    return allowed != AllowedExit.NONE || diskCausedExit.getAsBoolean();
+    return allowedExit != AllowedExit.NONE || diskCausedExit.getAsBoolean();
   }
 
   /**
@@ -140,12 +140,12 @@ final class ContainerIncarnation {
 
   void awaitLog() {
     try {
-      output.awaitCompletion(LOG_COMPLETE_WITHIN_SECONDS, TimeUnit.SECONDS);
+      output.awaitCompletion(LOG_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       output.close();
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {
-      watch.lostSight(e);
+      watch.reportMonitoringFailure(e);
     }
   }
 

@@ -9,8 +9,8 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLayout.NodeCertificates;
 import dev.faultline.harness.cluster.ClusterLinks;
-import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.ThreadedCluster;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.ledger.RunLedger;
@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
 /** Factory for clusters whose nodes run in Docker containers. */
 public final class DockerCluster {
 
-  private static final Duration NODES_END_WITHIN = Duration.ofSeconds(60);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(60);
 
   private DockerCluster() {}
 
@@ -50,18 +50,18 @@ public final class DockerCluster {
     try {
       links = infrastructure.links(layout, events);
 
-      Map<String, Map<String, Integer>> more =
-          FirstStart.morePorts(
+      Map<String, Map<String, Integer>> extraPorts =
+          NodeProvisioning.allocateExtraPorts(
               layout.system(),
               layout.nodes(),
               (port, node) -> layout.system().systemOf(node).morePorts().getOrDefault(port, 0));
       Map<String, NodeAddresses> nodeAddresses = new LinkedHashMap<>();
       Map<String, NodeContainer> containers = new LinkedHashMap<>();
       for (String node : services.keySet()) {
-        NodeAddresses plain = addresses(node, pods, services, links).withMorePorts(more);
+        NodeAddresses withoutTls = addresses(node, pods, services, links).withMorePorts(extraPorts);
         NodeCertificates certificates = layout.certificates().orElse(null);
         NodeAddresses addresses =
-            certificates == null ? plain : certificates.handTo(plain, "/" + node);
+            certificates == null ? withoutTls : certificates.issueTo(withoutTls, "/" + node);
         nodeAddresses.put(node, addresses);
         containers.put(
             node,
@@ -69,7 +69,7 @@ public final class DockerCluster {
                 infrastructure,
                 node,
                 members -> layout.system().container(addresses.joining(members), layout.options()),
-                certificates == null ? null : certificates.of(node),
+                certificates == null ? null : certificates.directoryOf(node),
                 layout.logDirectory().resolve(node).resolve("node.log"),
                 infrastructure.disks.add(layout, node)));
         layout
@@ -84,9 +84,9 @@ public final class DockerCluster {
           layout,
           links,
           new ClusterInfrastructure(
-              seenFromHere(layout, infrastructure, ContainerImage::clientPort),
-              seenFromHere(layout, infrastructure, ContainerImage::metricsPort),
-              NODES_END_WITHIN,
+              externalAddresses(layout, infrastructure, ContainerImage::clientPort),
+              externalAddresses(layout, infrastructure, ContainerImage::metricsPort),
+              SHUTDOWN_TIMEOUT,
               infrastructure),
           containers,
           nodeAddresses);
@@ -94,7 +94,7 @@ public final class DockerCluster {
       if (links != null) {
         links.close();
       }
-      throw infrastructure.giveUp("cannot create the cluster's containers", e);
+      throw infrastructure.abortCreation("cannot create the cluster's containers", e);
     }
   }
 
@@ -102,17 +102,19 @@ public final class DockerCluster {
    * Returns the address at which the harness reaches {@code port} of each node. Supporting services
    * are excluded.
    */
-  private static Map<String, InetSocketAddress> seenFromHere(
+  private static Map<String, InetSocketAddress> externalAddresses(
       ClusterLayout layout,
       DockerInfrastructure infrastructure,
       ToIntFunction<ContainerImage> port) {
-    Map<String, InetSocketAddress> seen = new LinkedHashMap<>();
+    Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
     for (String node : layout.nodes()) {
-      int inside =
+      int containerPort =
           port.applyAsInt(Objects.requireNonNull(infrastructure.services.get(node)).image());
-      seen.put(node, Objects.requireNonNull(infrastructure.pods.get(node)).seenFromHere(inside));
+      addresses.put(
+          node,
+          Objects.requireNonNull(infrastructure.pods.get(node)).externalAddress(containerPort));
     }
-    return seen;
+    return addresses;
   }
 
   /**
@@ -127,21 +129,21 @@ public final class DockerCluster {
         Maps.transformEntries(
             pods,
             (name, pod) ->
-                pod.seenFromInside(
+                pod.internalAddress(
                     Objects.requireNonNull(services.get(name), name).image().clientPort()));
     return new NodeAddresses(
         node,
-        everywhere(image.clientPort()),
-        everywhere(image.peerPort()),
-        everywhere(image.metricsPort()),
+        wildcardAddress(image.clientPort()),
+        wildcardAddress(image.peerPort()),
+        wildcardAddress(image.metricsPort()),
         Objects.requireNonNull(clients.get(node)),
-        links.dialledBy(node),
-        links.socksOf(node),
+        links.peerAddressesFor(node),
+        links.socksProxyOf(node),
         image.dataDirectory(),
         clients);
   }
 
-  private static InetSocketAddress everywhere(int port) {
+  private static InetSocketAddress wildcardAddress(int port) {
     return new InetSocketAddress(InetAddresses.forString("0.0.0.0"), port);
   }
 }

@@ -46,10 +46,10 @@ import java.util.random.RandomGenerator;
  */
 final class DockerInfrastructure implements Closeable {
 
-  private static final Duration GONE_WITHIN = Duration.ofSeconds(60);
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(60);
 
   final Engine engine;
-  final EngineWatch watch;
+  final EngineMonitor watch;
   final CleanExits cleanExits;
 
   /** All services of the cluster by name, including supporting services that are not nodes. */
@@ -63,7 +63,7 @@ final class DockerInfrastructure implements Closeable {
   final Map<String, Pod> pods = new LinkedHashMap<>();
 
   /** The nodes whose pods are disconnected from the network. */
-  final Set<String> unplugged = ConcurrentHashMap.newKeySet();
+  final Set<String> disconnectedNodes = ConcurrentHashMap.newKeySet();
 
   private final RunLedger ledger;
   private final Ports ports;
@@ -80,7 +80,7 @@ final class DockerInfrastructure implements Closeable {
       Ports ports) {
     this.engine = engine;
     this.ports = ports;
-    this.watch = new EngineWatch(engine, events);
+    this.watch = new EngineMonitor(engine, events);
     this.services = services;
     this.cleanExits = new CleanExits(nodes, events);
     this.disks = new ClusterDisks(ledger);
@@ -107,22 +107,22 @@ final class DockerInfrastructure implements Closeable {
         images.ensure(service);
       }
     }
-    DockerSweeper.note(ledger);
-    DockerInfrastructure made =
+    DockerSweeper.register(ledger);
+    DockerInfrastructure infrastructure =
         new DockerInfrastructure(
             engine, events, services, layout.nodes(), ledger, new Ports(random));
-    made.upgradedServices.putAll(upgraded);
+    infrastructure.upgradedServices.putAll(upgraded);
     try {
-      made.startPods(layout, random);
-      made.mounts.copy(
+      infrastructure.startPods(layout, random);
+      infrastructure.mounts.copy(
           services.values().stream().flatMap(service -> service.mounts().stream()).toList(),
           events::progress);
-      made.watch.start();
-      return made;
+      infrastructure.watch.start();
+      return infrastructure;
     } catch (ClusterNetwork.NameTakenException e) {
       throw e; // Everything that has this run's label belongs to the other run.
     } catch (EnvironmentException | RuntimeException e) {
-      throw made.giveUp("cannot set up the cluster in Docker", e);
+      throw infrastructure.abortCreation("cannot set up the cluster in Docker", e);
     }
   }
 
@@ -157,7 +157,7 @@ final class DockerInfrastructure implements Closeable {
             .findFirst();
     ClusterNetwork network =
         ClusterNetwork.create(engine.client(), ledger.id(), labels(), required, random);
-    if (network.isOutOfReach()) {
+    if (network.isUnreachable()) {
       throw new EnvironmentException(
           "Faultline is running in a container that cannot reach the cluster's network",
           "Start that container with 'docker run --network host'. On macOS or Windows, run"
@@ -218,7 +218,7 @@ final class DockerInfrastructure implements Closeable {
   }
 
   /** Runs {@code task} after {@code delay}, unless the cluster has been closed by then. */
-  void later(Duration delay, Runnable task) {
+  void schedule(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS)
         .execute(() -> {
           try {
@@ -233,17 +233,17 @@ final class DockerInfrastructure implements Closeable {
    * Removes all resources after {@code failure} has prevented the cluster's creation, and returns
    * the exception to report to the user. Resources that cannot be removed stay in the ledger.
    */
-  EnvironmentException giveUp(String what, Exception failure) {
+  EnvironmentException abortCreation(String message, Exception failure) {
     EnvironmentException error =
-        failure instanceof EnvironmentException explained
-            ? explained
-            : engine.answers()
+        failure instanceof EnvironmentException environmentError
+            ? environmentError
+            : engine.isResponsive()
                 ? new EnvironmentException(
-                    what + ": " + failure.getMessage(),
+                    message + ": " + failure.getMessage(),
                     "Run '" + ShellCommand.of(List.of("doctor")) + "' to check this machine.",
                     failure)
                 : new EnvironmentException(
-                    what + ": the container engine stopped responding",
+                    message + ": the container engine stopped responding",
                     "Restart Docker and try again.",
                     failure);
     try {
@@ -260,7 +260,7 @@ final class DockerInfrastructure implements Closeable {
       case PACKETS -> {
         PacketFilter filter = PacketFilter.install(engine.client(), ledger.id(), pods);
         filterInstalled = true;
-        DockerSweeper.noteFilter(ledger);
+        DockerSweeper.registerFilter(ledger);
         yield new FilteredLinks(filter, pods, workers, cleanExits::faultInjected);
       }
       case PROXIES ->
@@ -286,12 +286,12 @@ final class DockerInfrastructure implements Closeable {
     watch.close();
     try {
       CompletableFuture.runAsync(this::sweep, workers)
-          .orTimeout(GONE_WITHIN.toSeconds(), TimeUnit.SECONDS)
+          .orTimeout(CLEANUP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
           .join();
       workers.shutdown();
       ports.close();
     } catch (CompletionException e) {
-      ledger.keep();
+      ledger.retain();
       throw new IOException(
           "cannot remove the Docker resources of run "
               + ledger.id()

@@ -38,13 +38,13 @@ public final class DockerSweeper implements Sweeper {
    */
   private static final String HELPER_LABEL = "dev.faultline.sweeper";
 
-  private static final long FILTER_SECONDS = 20;
-  private static final long GONE_SECONDS = 20;
+  private static final long FILTER_TIMEOUT_SECONDS = 20;
+  private static final long REMOVAL_TIMEOUT_SECONDS = 20;
   private static final long POLL_INTERVAL_MILLIS = 50;
 
   /** Records in {@code ledger} that its run is about to use the engine. */
-  static void note(RunLedger ledger) throws IOException {
-    ledger.note(KIND, ledger.id());
+  static void register(RunLedger ledger) throws IOException {
+    ledger.register(KIND, ledger.id());
   }
 
   /**
@@ -52,8 +52,8 @@ public final class DockerSweeper implements Sweeper {
    * installation, because where a filter cannot be installed, its removal would fail too. A newly
    * installed filter drops nothing, so the gap is harmless.
    */
-  static void noteFilter(RunLedger ledger) throws IOException {
-    ledger.note(KIND, ledger.id(), FILTER);
+  static void registerFilter(RunLedger ledger) throws IOException {
+    ledger.register(KIND, ledger.id(), FILTER);
   }
 
   @Override
@@ -66,84 +66,84 @@ public final class DockerSweeper implements Sweeper {
     if (fields.isEmpty() || fields.getFirst().isEmpty()) {
       return List.of(); // A torn record: the harness died before it created anything.
     }
-    String run = fields.getFirst();
+    String runId = fields.getFirst();
     try {
       DockerClient client = Engine.connect().client();
       if (fields.size() > 1) {
         if (fields.get(1).equals(FILTER)) {
-          removeFilter(client, run);
+          removeFilter(client, runId);
         }
         return List.of();
       }
-      return sweep(client, run);
+      return sweep(client, runId);
     } catch (EnvironmentException e) {
       throw new SweepPostponedException(
-          "containers of " + run + ": cannot connect to a container engine", e);
+          "containers of " + runId + ": cannot connect to a container engine", e);
     } catch (IOException | RuntimeException e) {
-      throw new SweepPostponedException("containers of " + run + ": " + e.getMessage(), e);
+      throw new SweepPostponedException("containers of " + runId + ": " + e.getMessage(), e);
     }
   }
 
   /**
-   * Removes every container, volume and network of {@code run}, and returns their descriptions.
+   * Removes every container, volume and network of {@code runId}, and returns their descriptions.
    * Idempotent.
    *
    * @throws IOException if a resource remains after all removals have been attempted
    */
-  static List<String> sweep(DockerClient client, String run) throws IOException {
-    List<String> ended = new ArrayList<>();
-    List<String> label = List.of(Engine.RUN_LABEL + "=" + run);
+  static List<String> sweep(DockerClient client, String runId) throws IOException {
+    List<String> removed = new ArrayList<>();
+    List<String> label = List.of(Engine.RUN_LABEL + "=" + runId);
     try (Closer removals = Closer.create()) { // Attempts all, in reverse order.
       @Nullable List<InspectVolumeResponse> volumes =
           client.listVolumesCmd().withFilter("label", label).exec().getVolumes();
       if (volumes != null) { // Engines return null if there are none.
-        volumes.forEach(volume -> removals.register(() -> remove(client, volume, ended)));
+        volumes.forEach(volume -> removals.register(() -> remove(client, volume, removed)));
       }
       for (Network network : client.listNetworksCmd().withFilter("label", label).exec()) {
-        removals.register(() -> remove(client, network, ended));
+        removals.register(() -> remove(client, network, removed));
       }
       for (Container container :
           client.listContainersCmd().withShowAll(true).withLabelFilter(label).exec()) {
-        removals.register(() -> remove(client, container, ended));
+        removals.register(() -> remove(client, container, removed));
       }
     }
-    return ended;
+    return removed;
   }
 
-  private static void remove(DockerClient client, Container container, List<String> ended)
+  private static void remove(DockerClient client, Container container, List<String> removed)
       throws IOException {
     try {
       client.removeContainerCmd(container.getId()).withForce(true).withRemoveVolumes(true).exec();
-      ended.add("container " + container.getNames()[0].substring(1));
+      removed.add("container " + container.getNames()[0].substring(1));
     } catch (NotFoundException unused) {
       // Another sweeper has already removed it.
     } catch (ConflictException unused) {
-      awaitGone(client, container); // Another sweeper is removing it.
+      awaitRemoval(client, container); // Another sweeper is removing it.
     }
   }
 
-  private static void remove(DockerClient client, Network network, List<String> ended) {
+  private static void remove(DockerClient client, Network network, List<String> removed) {
     try {
       client.removeNetworkCmd(network.getId()).exec();
-      ended.add("network " + network.getName());
+      removed.add("network " + network.getName());
     } catch (NotFoundException unused) {
       // Another sweeper has already removed it.
     }
   }
 
   private static void remove(
-      DockerClient client, InspectVolumeResponse volume, List<String> ended) {
+      DockerClient client, InspectVolumeResponse volume, List<String> removed) {
     try {
       client.removeVolumeCmd(volume.getName()).exec();
-      ended.add("volume " + volume.getName());
+      removed.add("volume " + volume.getName());
     } catch (NotFoundException unused) {
       // Another sweeper has already removed it.
     }
   }
 
-  private static void awaitGone(DockerClient client, Container container) throws IOException {
-    long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(GONE_SECONDS);
-    while (System.nanoTime() - giveUp < 0) {
+  private static void awaitRemoval(DockerClient client, Container container) throws IOException {
+    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(REMOVAL_TIMEOUT_SECONDS);
+    while (System.nanoTime() - deadlineNanos < 0) {
       try {
         client.inspectContainerCmd(container.getId()).exec();
       } catch (NotFoundException unused) {
@@ -152,25 +152,32 @@ public final class DockerSweeper implements Sweeper {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MILLIS));
     }
     throw new IOException(
-        "container " + container.getId() + " was not removed within " + GONE_SECONDS + " s");
+        "container "
+            + container.getId()
+            + " was not removed within "
+            + REMOVAL_TIMEOUT_SECONDS
+            + " s");
   }
 
   /**
-   * Removes the packet filter of {@code run}, if it exists. It uses a new helper container, because
-   * the sidecar that installed the filter may be gone.
+   * Removes the packet filter of {@code runId}, if it exists. It uses a new helper container,
+   * because the sidecar that installed the filter may be gone.
    */
-  static void removeFilter(DockerClient client, String run) throws IOException {
-    String table = PacketFilter.table(run);
+  static void removeFilter(DockerClient client, String runId) throws IOException {
+    String table = PacketFilter.table(runId);
     String id =
-        PacketFilter.editor(client, Map.of(HELPER_LABEL, run))
+        PacketFilter.createNftContainer(client, Map.of(HELPER_LABEL, runId))
             .withEntrypoint("nft")
-            .withCmd(PacketFilter.removal(table))
+            .withCmd(PacketFilter.deleteTableCommand(table))
             .exec()
             .getId();
     try {
       client.startContainerCmd(id).exec();
       Integer code =
-          client.waitContainerCmd(id).start().awaitStatusCode(FILTER_SECONDS, TimeUnit.SECONDS);
+          client
+              .waitContainerCmd(id)
+              .start()
+              .awaitStatusCode(FILTER_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       if (code != 0) {
         throw new IOException("cannot delete the nftables table " + table);
       }

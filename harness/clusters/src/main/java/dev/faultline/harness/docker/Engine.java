@@ -35,8 +35,8 @@ public final class Engine {
   private static final String RYUK_DISABLED = "TESTCONTAINERS_RYUK_DISABLED";
   private static final String UNIX_SCHEME = "unix://";
   private static final String DEFAULT_HOST = UNIX_SCHEME + "/var/run/docker.sock";
-  private static final long CONNECT_SECONDS = 60;
-  private static final long PING_SECONDS = 5;
+  private static final long CONNECT_TIMEOUT_SECONDS = 60;
+  private static final long PING_TIMEOUT_SECONDS = 5;
 
   private static final String REMEDY =
       "Install Docker (Debian: apt-get install docker.io) and start it (systemctl start docker),"
@@ -46,7 +46,7 @@ public final class Engine {
    * Runs each call on a new daemon thread, so that a hung call blocks neither other calls nor JVM
    * exit.
    */
-  private static final Executor CALLER =
+  private static final Executor DAEMON_EXECUTOR =
       call -> Thread.ofPlatform().daemon().name("docker-connect").start(call);
 
   private final DockerClient client;
@@ -63,8 +63,9 @@ public final class Engine {
   public static Engine connect() throws EnvironmentException {
     try {
       DockerClient client =
-          CompletableFuture.supplyAsync(() -> DockerClientFactory.instance().client(), CALLER)
-              .orTimeout(CONNECT_SECONDS, TimeUnit.SECONDS)
+          CompletableFuture.supplyAsync(
+                  () -> DockerClientFactory.instance().client(), DAEMON_EXECUTOR)
+              .orTimeout(CONNECT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .join();
       checkMatchesDockerHost();
       return new Engine(client);
@@ -72,7 +73,7 @@ public final class Engine {
       requireSocketAccess(System.getenv("DOCKER_HOST"), Files::isWritable);
       throw e.getCause() instanceof TimeoutException
           ? new EnvironmentException(
-              "the container engine did not respond within " + CONNECT_SECONDS + " s",
+              "the container engine did not respond within " + CONNECT_TIMEOUT_SECONDS + " s",
               "Testcontainers may be trying to pull a helper image. To prevent that, set "
                   + RYUK_DISABLED
                   + "=true and, inside a container, TESTCONTAINERS_HOST_OVERRIDE=localhost.",
@@ -145,11 +146,11 @@ public final class Engine {
   }
 
   /** Returns whether the engine still responds. Blocks for at most a few seconds. */
-  boolean answers() {
-    return listens()
-        && CompletableFuture.runAsync(() -> client.pingCmd().exec(), CALLER)
+  boolean isResponsive() {
+    return acceptsConnections()
+        && CompletableFuture.runAsync(() -> client.pingCmd().exec(), DAEMON_EXECUTOR)
             .handle((unused, failure) -> failure == null)
-            .completeOnTimeout(false, PING_SECONDS, TimeUnit.SECONDS)
+            .completeOnTimeout(false, PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .join();
   }
 
@@ -157,7 +158,7 @@ public final class Engine {
    * Returns whether the engine accepts new connections. An engine that is shutting down does not,
    * although it still responds on existing ones.
    */
-  private static boolean listens() {
+  private static boolean acceptsConnections() {
     URI host = DockerClientFactory.instance().getTransportConfig().getDockerHost();
     try {
       switch (String.valueOf(host.getScheme())) {
@@ -167,7 +168,7 @@ public final class Engine {
           try (var connection = new Socket()) {
             connection.connect(
                 new InetSocketAddress(host.getHost(), host.getPort()),
-                (int) TimeUnit.SECONDS.toMillis(PING_SECONDS));
+                (int) TimeUnit.SECONDS.toMillis(PING_TIMEOUT_SECONDS));
           }
         }
         default -> {} // Such as a Windows named pipe; rely on the ping.

@@ -7,7 +7,7 @@ import com.github.dockerjava.api.model.ContainerConfig;
 import com.github.dockerjava.api.model.PullResponseItem;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
-import dev.faultline.harness.process.ParentDeath;
+import dev.faultline.harness.process.ParentDeathSignal;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 record EngineImages(DockerClient client, Consumer<String> progress) implements Images.Sources {
 
   private static final Duration PULL_TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration BUILD_WITHIN = Duration.ofMinutes(15);
-  private static final int LINES_SHOWN = 15;
+  private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
+  private static final int LOG_TAIL_LINES = 15;
 
   /** The label in which {@code docker/build-images} records the checksum of an image's sources. */
   private static final String SOURCES_LABEL = "dev.faultline.sources";
@@ -50,22 +50,22 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
   @Override
   public void pull(String reference) throws EnvironmentException {
     progress.accept("pulling " + reference);
-    String why;
+    String reason;
     try (ResultCallback.Adapter<PullResponseItem> pulling =
         client.pullImageCmd(withTag(reference)).start()) {
       if (pulling.awaitCompletion(PULL_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
           && isLocal(reference)) {
         return;
       }
-      why = "timed out after " + PULL_TIMEOUT.toSeconds() + " s";
+      reason = "timed out after " + PULL_TIMEOUT.toSeconds() + " s";
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      why = "interrupted";
+      reason = "interrupted";
     } catch (IOException | RuntimeException e) {
-      why = String.valueOf(e.getMessage()).strip();
+      reason = String.valueOf(e.getMessage()).strip();
     }
     throw new EnvironmentException(
-        "cannot pull the image " + reference + ": " + why,
+        "cannot pull the image " + reference + ": " + reason,
         "Pull or build it yourself, or choose another image with --image.");
   }
 
@@ -80,7 +80,7 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
    * Returns the image build script. It exists only in a source checkout; other installations pull
    * images.
    */
-  private static Optional<Path> builder() {
+  private static Optional<Path> buildScript() {
     return Optional.ofNullable(System.getProperty("faultline.home"))
         .map(home -> Path.of(home, "docker", "build-images"))
         .filter(Files::isExecutable);
@@ -88,15 +88,15 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
 
   @Override
   public boolean canBuild() {
-    return builder().isPresent();
+    return buildScript().isPresent();
   }
 
   @Override
   public boolean isCurrent(String recipe, String reference) throws EnvironmentException {
     try {
-      List<String> command = List.of(builder().orElseThrow().toString(), "--checksum", recipe);
+      List<String> command = List.of(buildScript().orElseThrow().toString(), "--checksum", recipe);
       String checksum =
-          new ExternalCommand(command, BUILD_WITHIN).separateErrors().run().output().strip();
+          new ExternalCommand(command, BUILD_TIMEOUT).separateErrors().run().output().strip();
       return checksum.isEmpty() // The image contains none of our sources, like that of etcd.
           || Optional.ofNullable(client.inspectImageCmd(reference).exec().getConfig())
               .map(ContainerConfig::getLabels)
@@ -112,44 +112,44 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
 
   @Override
   public void build(String recipe, String reference) throws EnvironmentException {
-    Path builder = builder().orElseThrow();
+    Path buildScript = buildScript().orElseThrow();
     progress.accept(
         "%s: running %s %s"
             .formatted(
                 "the image " + reference + (isLocal(reference) ? " is out of date" : " is missing"),
-                builder,
+                buildScript,
                 recipe));
     try {
       Path log = Files.createTempFile("faultline-image", ".log");
-      List<String> command = ParentDeath.endsInOrder(List.of(builder.toString(), recipe));
+      List<String> command = ParentDeathSignal.withSigterm(List.of(buildScript.toString(), recipe));
       try {
         int exitCode =
-            new ExternalCommand(command, BUILD_WITHIN).logTo(log).cancellable().run().exitCode();
+            new ExternalCommand(command, BUILD_TIMEOUT).logTo(log).cancellable().run().exitCode();
         if (exitCode != 0) {
-          throw notBuilt(reference, "exit code " + exitCode, log);
+          throw buildError(reference, "exit code " + exitCode, log);
         }
       } catch (ExternalCommand.TimedOutException unused) {
-        throw notBuilt(reference, "timed out after " + BUILD_WITHIN.toMinutes() + " min", log);
+        throw buildError(reference, "timed out after " + BUILD_TIMEOUT.toMinutes() + " min", log);
       }
       Files.delete(log);
     } catch (IOException e) {
       throw new EnvironmentException(
           "cannot build the image " + reference + ": " + e.getMessage(),
-          "Run " + builder + " " + recipe + " to see why.",
+          "Run " + buildScript + " " + recipe + " to see why.",
           e);
     }
   }
 
-  private static EnvironmentException notBuilt(String reference, String why, Path log)
+  private static EnvironmentException buildError(String reference, String reason, Path log)
       throws IOException {
     List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
     return new EnvironmentException(
-        "cannot build the image " + reference + ": " + why,
+        "cannot build the image " + reference + ": " + reason,
         "Last lines of %s:\n    %s"
             .formatted(
                 log,
                 String.join(
                     "\n    ",
-                    lines.subList(Math.max(0, lines.size() - LINES_SHOWN), lines.size()))));
+                    lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size()))));
   }
 }

@@ -36,7 +36,7 @@ final class FilteredLinks implements ClusterLinks {
   private final Runnable onFault;
 
   // Guarded by this.
-  private Map<Link, LinkState> shaped = Map.of();
+  private Map<Link, LinkState> appliedStates = Map.of();
   private CompletableFuture<?> lastEdit = CompletableFuture.completedFuture(null);
 
   /**
@@ -53,8 +53,8 @@ final class FilteredLinks implements ClusterLinks {
   }
 
   @Override
-  public Map<String, InetSocketAddress> dialledBy(String node) {
-    return Maps.transformValues(pods, Pod::peer);
+  public Map<String, InetSocketAddress> peerAddressesFor(String node) {
+    return Maps.transformValues(pods, Pod::probeAddress);
   }
 
   /**
@@ -64,30 +64,30 @@ final class FilteredLinks implements ClusterLinks {
    */
   @Override
   public synchronized CompletionStage<Long> shape(Map<Link, LinkState> states) {
-    Map<Link, LinkState> wanted = new LinkedHashMap<>(states);
+    Map<Link, LinkState> desired = new LinkedHashMap<>(states);
     if (!states.isEmpty()) {
       onFault.run();
     }
     CompletableFuture<Set<Link>> edit =
-        lastEdit.handle((unused, unused2) -> wanted).thenApplyAsync(this::shapeNow, workers);
+        lastEdit.handle((unused, unused2) -> desired).thenApplyAsync(this::applyStates, workers);
     lastEdit = edit;
     return edit.thenCompose(this::resetConnections).minimalCompletionStage();
   }
 
-  private Set<Link> shapeNow(Map<Link, LinkState> wanted) {
+  private Set<Link> applyStates(Map<Link, LinkState> desired) {
     try {
-      filter.shape(wanted);
+      filter.shape(desired);
     } catch (IOException e) {
       throw new CompletionException(e.getMessage(), e);
     }
     Map<Link, LinkState> before;
     synchronized (this) {
-      before = shaped;
-      shaped = wanted;
+      before = appliedStates;
+      appliedStates = desired;
     }
     Set<Link> healed = new LinkedHashSet<>();
     before.forEach((link, state) -> {
-      if (state.cut() && !wanted.getOrDefault(link, LinkState.HEALTHY).cut()) {
+      if (state.cut() && !desired.getOrDefault(link, LinkState.HEALTHY).cut()) {
         healed.add(link);
       }
     });
@@ -99,20 +99,21 @@ final class FilteredLinks implements ClusterLinks {
    * ignored: a node whose agent does not respond because it is disconnected has nothing to reset.
    */
   private CompletionStage<Long> resetConnections(Set<Link> healed) {
-    Set<Link> ends = new LinkedHashSet<>(healed);
-    healed.forEach(link -> ends.add(link.reverse()));
-    CompletableFuture<?>[] cleansed =
-        ends.stream()
-            .map(end ->
+    Set<Link> bothDirections = new LinkedHashSet<>(healed);
+    healed.forEach(link -> bothDirections.add(link.reverse()));
+    CompletableFuture<?>[] resets =
+        bothDirections.stream()
+            .map(direction ->
                 BlockingProbe.ask(
                         () -> {
-                          pod(end.from()).resetConnections(pod(end.to()), RESET_TIMEOUT);
-                          return end;
+                          pod(direction.from())
+                              .resetConnections(pod(direction.to()), RESET_TIMEOUT);
+                          return direction;
                         })
                     .handle((unused, unused2) -> "")
                     .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(cleansed).thenApply(unused -> 0L);
+    return CompletableFuture.allOf(resets).thenApply(unused -> 0L);
   }
 
   /**
@@ -127,7 +128,7 @@ final class FilteredLinks implements ClusterLinks {
   @Override
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
     return BlockingProbe.ask(
-        () -> pod(link.from()).agent().probe(pod(link.to()).peer(), PROBE_TIMEOUT));
+        () -> pod(link.from()).agent().probe(pod(link.to()).probeAddress(), PROBE_TIMEOUT));
   }
 
   private Pod pod(String node) {

@@ -31,11 +31,11 @@ record GatewayLinks(
     ProxiedLinks proxies,
     Map<String, Pod> pods,
     int peerPort,
-    InetAddress harness)
+    InetAddress harnessAddress)
     implements ClusterLinks {
 
   private static final String LOOPBACK = "127.0.0.1";
-  private static final Duration CONNECTS_WITHIN = Duration.ofSeconds(3);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
   /**
    * Starts the proxies.
@@ -46,38 +46,40 @@ record GatewayLinks(
       throws IOException, EnvironmentException {
     Map.Entry<String, Pod> first = pods.entrySet().iterator().next();
     Pod pod = first.getValue();
-    boolean near = pod.network().isOnThisMachine();
+    boolean isLocalNetwork = pod.network().isOnThisMachine();
     String gateway = pod.network().gateway();
-    InetAddress harness = near ? InetAddresses.forString(gateway) : pod.harness();
+    InetAddress harnessAddress =
+        isLocalNetwork ? InetAddresses.forString(gateway) : pod.harnessAddress();
     ProxiedLinks proxies =
         ProxiedLinks.create(
             system,
-            Maps.transformValues(pods, one -> one.seenFromHere(peerPort)),
+            Maps.transformValues(pods, one -> one.externalAddress(peerPort)),
             Map.of(),
-            near ? gateway : LOOPBACK,
+            isLocalNetwork ? gateway : LOOPBACK,
             seed);
-    GatewayLinks links = new GatewayLinks(system, proxies, pods, peerPort, harness);
-    if (!near && !links.areReachedFrom(first.getKey())) {
+    GatewayLinks links = new GatewayLinks(system, proxies, pods, peerPort, harnessAddress);
+    if (!isLocalNetwork && !links.areReachableFrom(first.getKey())) {
       links.close();
       throw new EnvironmentException(
           "the containers cannot reach the link proxies on this machine, at "
-              + harness.getHostAddress()
+              + harnessAddress.getHostAddress()
               + " (rootless container engines block this)",
           "Remove --links proxies and the faults that require it, or use an engine that runs as root.");
     }
     return links;
   }
 
-  private boolean areReachedFrom(String node) {
-    Optional<InetSocketAddress> dialled =
-        socksOf(node)
+  private boolean areReachableFrom(String node) {
+    Optional<InetSocketAddress> proxyAddress =
+        socksProxyOf(node)
             .or(() ->
-                dialledBy(node).entrySet().stream()
+                peerAddressesFor(node).entrySet().stream()
                     .filter(peer -> !peer.getKey().equals(node))
                     .map(Map.Entry::getValue)
                     .findFirst());
     try {
-      return dialled.isEmpty() || pod(node).agent().connects(dialled.get(), CONNECTS_WITHIN);
+      return proxyAddress.isEmpty()
+          || pod(node).agent().canConnect(proxyAddress.get(), CONNECT_TIMEOUT);
     } catch (IOException unused) {
       return false;
     }
@@ -88,28 +90,28 @@ record GatewayLinks(
   }
 
   @Override
-  public Map<String, InetSocketAddress> dialledBy(String node) {
-    Map<String, InetSocketAddress> dialled = new LinkedHashMap<>();
+  public Map<String, InetSocketAddress> peerAddressesFor(String node) {
+    Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
     proxies
-        .dialledBy(node)
+        .peerAddressesFor(node)
         .forEach((peer, address) ->
-            dialled.put(
+            addresses.put(
                 peer,
                 system.peerRouting() == PeerRouting.SOCKS
                     ? InetSocketAddress.createUnresolved(address.getHostString(), peerPort)
                     : peer.equals(node)
-                        ? pod(node).seenFromInside(peerPort)
-                        : seenFromInside(address)));
-    return dialled;
+                        ? pod(node).internalAddress(peerPort)
+                        : internalAddress(address)));
+    return addresses;
   }
 
   @Override
-  public Optional<InetSocketAddress> socksOf(String node) {
-    return proxies.socksOf(node).map(this::seenFromInside);
+  public Optional<InetSocketAddress> socksProxyOf(String node) {
+    return proxies.socksProxyOf(node).map(this::internalAddress);
   }
 
-  private InetSocketAddress seenFromInside(InetSocketAddress address) {
-    return new InetSocketAddress(harness, address.getPort());
+  private InetSocketAddress internalAddress(InetSocketAddress address) {
+    return new InetSocketAddress(harnessAddress, address.getPort());
   }
 
   @Override

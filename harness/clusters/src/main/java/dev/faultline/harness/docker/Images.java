@@ -53,11 +53,11 @@ record Images(Sources sources, Consumer<String> progress) {
    * @throws EnvironmentException if it is missing and cannot be built or pulled
    */
   void ensure(String reference, Optional<String> recipe) throws EnvironmentException {
-    boolean builds = recipe.isPresent() && sources.canBuild();
+    boolean canBuild = recipe.isPresent() && sources.canBuild();
     boolean local = sources.isLocal(reference);
-    if (local && builds) {
+    if (local && canBuild) {
       rebuildIfStale(reference, recipe.get());
-    } else if (!local && builds) {
+    } else if (!local && canBuild) {
       sources.build(recipe.get(), reference);
     } else if (!local) {
       sources.pull(reference);

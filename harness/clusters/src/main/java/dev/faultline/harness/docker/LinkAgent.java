@@ -19,10 +19,10 @@ import java.util.concurrent.TimeUnit;
  */
 record LinkAgent(InetSocketAddress address) {
 
-  private static final String DONE = "ok";
+  private static final String OK_PREFIX = "ok";
 
   /** Extra time, beyond a probe's own timeout, for the agent to report that timeout. */
-  private static final Duration BEYOND = Duration.ofMillis(500);
+  private static final Duration RESPONSE_MARGIN = Duration.ofMillis(500);
 
   /**
    * Connects from the node's network namespace to {@code target}, and returns the round-trip time
@@ -34,29 +34,30 @@ record LinkAgent(InetSocketAddress address) {
    */
   long probe(InetSocketAddress target, Duration timeout) throws IOException {
     long startedNanos = System.nanoTime();
-    String answer = requestConnect(target, timeout);
-    if (answer.startsWith(DONE)) {
-      return Long.parseLong(answer.substring(DONE.length()).strip());
+    String response = requestConnect(target, timeout);
+    if (response.startsWith(OK_PREFIX)) {
+      return Long.parseLong(response.substring(OK_PREFIX.length()).strip());
     }
-    return switch (answer) {
+    return switch (response) {
       case "no refused" -> System.nanoTime() - startedNanos;
       case "no timeout" ->
           throw new SocketTimeoutException(
-              NodeAddresses.text(target) + " is unreachable (link agent: " + answer + ")");
+              NodeAddresses.text(target) + " is unreachable (link agent: " + response + ")");
       default ->
           throw new IOException(
-              "cannot probe %s (link agent: %s)".formatted(NodeAddresses.text(target), answer));
+              "cannot probe %s (link agent: %s)".formatted(NodeAddresses.text(target), response));
     };
   }
 
-  boolean connects(InetSocketAddress target, Duration timeout) throws IOException {
-    return requestConnect(target, timeout).startsWith(DONE);
+  boolean canConnect(InetSocketAddress target, Duration timeout) throws IOException {
+    return requestConnect(target, timeout).startsWith(OK_PREFIX);
   }
 
   private String requestConnect(InetSocketAddress target, Duration timeout) throws IOException {
     String host = target.getAddress().getHostAddress();
     return request(
-        "probe " + host + " " + target.getPort() + " " + timeout.toMillis(), timeout.plus(BEYOND));
+        "probe " + host + " " + target.getPort() + " " + timeout.toMillis(),
+        timeout.plus(RESPONSE_MARGIN));
   }
 
   void resetConnections(int port, Duration timeout) throws IOException {
@@ -69,9 +70,9 @@ record LinkAgent(InetSocketAddress address) {
   }
 
   private void resetConnections(String command, Duration timeout) throws IOException {
-    String answer = request(command, timeout);
-    if (!answer.startsWith(DONE)) {
-      throw new IOException("cannot reset stale connections (link agent: " + answer + ")");
+    String response = request(command, timeout);
+    if (!response.startsWith(OK_PREFIX)) {
+      throw new IOException("cannot reset stale connections (link agent: " + response + ")");
     }
   }
 
@@ -84,14 +85,14 @@ record LinkAgent(InetSocketAddress address) {
       connection.connect(address, (int) timeout.toMillis());
       connection.setSoTimeout(millisUntil(deadlineNanos));
       connection.getOutputStream().write((command + "\n").getBytes(StandardCharsets.US_ASCII));
-      String answer =
+      String response =
           new BufferedReader(
                   new InputStreamReader(connection.getInputStream(), StandardCharsets.US_ASCII))
               .readLine();
-      if (answer == null) {
+      if (response == null) {
         throw new IOException("the link agent closed the connection without a response");
       }
-      return answer.strip();
+      return response.strip();
     } catch (SocketTimeoutException e) {
       // The agent's own timeout must not be mistaken for a timeout of the probe's target.
       throw new IOException("the link agent at " + NodeAddresses.text(address) + " timed out", e);

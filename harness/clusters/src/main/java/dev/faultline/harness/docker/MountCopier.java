@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 record MountCopier(DockerClient client, Map<String, String> labels) {
 
   /** The name of the copy inside the volume if the source is a single file. */
-  static final String FILE = "file";
+  static final String SINGLE_FILE_NAME = "file";
 
   private static final int MAX_FILES = 200_000;
   private static final long TIMEOUT_MINUTES = 15;
@@ -110,29 +110,31 @@ record MountCopier(DockerClient client, Map<String, String> labels) {
   }
 
   private static EnvironmentException failure(String name, int code, String output, long maxBytes) {
-    String what = "cannot copy " + name + " for the run: ";
-    String smaller = "Mount a smaller directory, or mount it read-only (:ro) so it needs no copy.";
+    String prefix = "cannot copy " + name + " for the run: ";
+    String sizeAdvice =
+        "Mount a smaller directory, or mount it read-only (:ro) so it needs no copy.";
     return switch (code) {
       case TOO_MANY_FILES ->
           new EnvironmentException(
-              what + String.format(Locale.ROOT, "it has more than %,d files", MAX_FILES), smaller);
+              prefix + String.format(Locale.ROOT, "it has more than %,d files", MAX_FILES),
+              sizeAdvice);
       case SPECIAL_FILE ->
           new EnvironmentException(
-              what + "it contains the socket or device " + output,
+              prefix + "it contains the socket or device " + output,
               "Stop the program that uses it and delete the file, or mount a directory without it.");
       case TOO_LARGE ->
           new EnvironmentException(
-              what
+              prefix
                   + String.format(
                       Locale.ROOT,
                       "it holds %,d bytes, and the limit is %,d",
                       Long.parseLong(output.lines().toList().getLast()),
                       maxBytes),
-              smaller
+              sizeAdvice
                   + " To raise the limit, add 'x-faultline: {max-copy-size: 10g}' to the service.");
       default ->
           new EnvironmentException(
-              what + output,
+              prefix + output,
               "Check that no program is writing to it, and that Docker has enough disk space.");
     };
   }

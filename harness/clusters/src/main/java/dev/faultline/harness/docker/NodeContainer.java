@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
 /** The life cycle of one node, across restarts and replacements of its container. */
 final class NodeContainer implements ClusterNode {
 
-  private static final int STOP_SECONDS = 3;
+  private static final int STOP_TIMEOUT_SECONDS = 3;
 
   /** Longer than the nemesis waits for a shutdown before it kills the node. */
-  private static final int SHUTDOWN_SECONDS = 30;
+  private static final int SHUTDOWN_TIMEOUT_SECONDS = 30;
 
   private static final Duration RESET_TIMEOUT = Duration.ofSeconds(2);
 
   /** One version of the node: its image, and its command for joining the given members. */
-  private record Version(Service service, Function<List<String>, Launch> commands) {}
+  private record Version(Service service, Function<List<String>, Launch> launchForMembers) {}
 
   private final DockerInfrastructure infrastructure;
   private final DockerClient client;
@@ -56,8 +56,8 @@ final class NodeContainer implements ClusterNode {
   private volatile Version installed;
   private Launch command;
   private volatile ContainerHandle container;
-  private AllowedExit allowed = AllowedExit.NONE;
-  private boolean isWantedDown;
+  private AllowedExit allowedExit = AllowedExit.NONE;
+  private boolean isStopRequested;
   private volatile @Nullable ContainerIncarnation incarnation;
 
   /**
@@ -110,7 +110,7 @@ final class NodeContainer implements ClusterNode {
   }
 
   @Override
-  public Map<String, Milestone> startsAfter() {
+  public Map<String, Milestone> startDependencies() {
     return service().startsAfter();
   }
 
@@ -121,13 +121,13 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public Optional<CommandRunner> commands() {
-    return service().usesNames() ? Optional.of(commandRunner) : Optional.empty();
+    return service().usesHostNames() ? Optional.of(commandRunner) : Optional.empty();
   }
 
   /** Returns a test of whether the current incarnation is over, or has been replaced. */
   private BooleanSupplier watchExit() {
     ContainerIncarnation current = incarnation;
-    return () -> current == null || current.isOver();
+    return () -> current == null || current.isExitedOrKilled();
   }
 
   @Override
@@ -139,10 +139,10 @@ final class NodeContainer implements ClusterNode {
    * Returns whether an unrequested exit is acceptable. That is so if the service's restart policy
    * applies, in which case a restart is scheduled, or if {@link CleanExits} accepts it.
    */
-  private boolean isExitAcceptable(int exitCode, @Nullable ContainerIncarnation ended) {
+  private boolean isExitAcceptable(int exitCode, @Nullable ContainerIncarnation exited) {
     if (service().restart().restarts(exitCode, restarts.get())) {
       restarts.incrementAndGet();
-      infrastructure.later(service().restart().delay(), () -> restart(ended));
+      infrastructure.schedule(service().restart().delay(), () -> restart(exited));
       return true;
     }
     return exitCode == 0 && infrastructure.cleanExits.accept(service());
@@ -153,19 +153,19 @@ final class NodeContainer implements ClusterNode {
   }
 
   /** Restarts the container, unless the harness has killed or started it in the meantime. */
-  private synchronized void restart(@Nullable ContainerIncarnation ended) {
-    if (incarnation == ended && !isWantedDown) {
+  private synchronized void restart(@Nullable ContainerIncarnation exited) {
+    if (incarnation == exited && !isStopRequested) {
       try {
         start();
       } catch (IOException e) {
-        infrastructure.watch.lostSight(e);
+        infrastructure.watch.reportMonitoringFailure(e);
       }
     }
   }
 
   @Override
   public synchronized void start() throws IOException {
-    isWantedDown = false;
+    isStopRequested = false;
     if (isRunning() || isFinishedJob()) {
       return;
     }
@@ -177,10 +177,10 @@ final class NodeContainer implements ClusterNode {
             node,
             log,
             infrastructure.watch,
-            disk.nodeBegins(),
+            disk.beginIncarnation(),
             exitCode -> isExitAcceptable(exitCode, incarnation));
-    next.mayEnd(allowed);
-    next.listen();
+    next.setAllowedExit(allowedExit);
+    next.attachOutput();
     try {
       container.start();
     } catch (DockerException e) {
@@ -188,21 +188,21 @@ final class NodeContainer implements ClusterNode {
       throw new IOException("cannot start " + node + ": " + e.getMessage(), e);
     }
     incarnation = next;
-    next.awaitEnd();
+    next.watchForExit();
   }
 
   @Override
   public synchronized void kill() throws IOException {
     infrastructure.cleanExits.faultInjected();
-    isWantedDown = true;
+    isStopRequested = true;
     ContainerIncarnation current = incarnation;
     if (current == null || !isRunning()) {
-      disk.nodeIsGone();
+      disk.onNodeKilled();
       return; // An exit before the kill still counts as unexpected.
     }
     current.markKilled();
     container.kill();
-    disk.nodeIsGone();
+    disk.onNodeKilled();
   }
 
   /**
@@ -210,18 +210,18 @@ final class NodeContainer implements ClusterNode {
    * even if its exit has not been reported yet.
    */
   @Override
-  public void mayEnd(AllowedExit exits) {
-    allowed = exits;
+  public void setAllowedExit(AllowedExit exits) {
+    allowedExit = exits;
     ContainerIncarnation current = incarnation;
     if (current != null && isRunning()) {
-      current.mayEnd(exits);
+      current.setAllowedExit(exits);
     }
   }
 
   @Override
   public void erase() throws IOException {
     kill();
-    if (disk.canFail()) {
+    if (disk.supportsFaults()) {
       disk.erase();
     } else {
       factory.discardVolumes();
@@ -238,7 +238,7 @@ final class NodeContainer implements ClusterNode {
     if (isRunning()) {
       return;
     }
-    Launch joining = installed.commands().apply(members);
+    Launch joining = installed.launchForMembers().apply(members);
     if (!joining.equals(command)) {
       replace(joining, true);
     }
@@ -248,25 +248,25 @@ final class NodeContainer implements ClusterNode {
   @Override
   public synchronized void terminate() {
     infrastructure.cleanExits.faultInjected();
-    isWantedDown = true;
+    isStopRequested = true;
     ContainerIncarnation current = incarnation;
     if (current != null && isRunning()) {
       current.markKilled();
       ContainerHandle stopping = container;
       // Unlike a plain signal, this respects the image's STOPSIGNAL. It blocks until the exit.
-      infrastructure.later(Duration.ZERO, () -> stopping.stop(SHUTDOWN_SECONDS));
+      infrastructure.schedule(Duration.ZERO, () -> stopping.stop(SHUTDOWN_TIMEOUT_SECONDS));
     }
   }
 
   @Override
   public synchronized void install(boolean isUpgraded) throws IOException {
     installed = isUpgraded ? Objects.requireNonNull(upgraded) : original;
-    replace(installed.commands().apply(List.of()), true);
+    replace(installed.launchForMembers().apply(List.of()), true);
   }
 
   @Override
   public void backUp(Corruption corruption) throws IOException {
-    if (disk.canFail()) {
+    if (disk.supportsFaults()) {
       disk.backUp(corruption);
     } else {
       data().backUp(corruption);
@@ -275,7 +275,7 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public Optional<Damage> corrupt(Corruption corruption) throws IOException {
-    return disk.canFail() ? disk.corrupt(corruption) : data().corrupt(corruption);
+    return disk.supportsFaults() ? disk.corrupt(corruption) : data().corrupt(corruption);
   }
 
   private ContainerData data() {
@@ -357,19 +357,19 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public void setDisk(DiskState state) throws IOException {
-    disk.become(state, this::isRunning);
+    disk.setState(state, this::isRunning);
   }
 
   @Override
-  public DiskState tryDisk() throws IOException {
-    return disk.tryOut(isRunning());
+  public DiskState probeDisk() throws IOException {
+    return disk.probe(isRunning());
   }
 
   @Override
   public void unplug() {
     infrastructure.cleanExits.faultInjected();
-    pod.unplug();
-    infrastructure.unplugged.add(node);
+    pod.disconnect();
+    infrastructure.disconnectedNodes.add(node);
   }
 
   /**
@@ -378,8 +378,8 @@ final class NodeContainer implements ClusterNode {
    */
   @Override
   public void plugIn() {
-    pod.plugIn();
-    infrastructure.unplugged.remove(node);
+    pod.reconnect();
+    infrastructure.disconnectedNodes.remove(node);
     try {
       pod.resetConnections(service().image().clientPort(), RESET_TIMEOUT);
     } catch (IOException unused) {
@@ -388,12 +388,12 @@ final class NodeContainer implements ClusterNode {
   }
 
   @Override
-  public synchronized void end() {
-    isWantedDown = true;
+  public synchronized void shutDown() {
+    isStopRequested = true;
     ContainerIncarnation current = incarnation;
     if (current != null) {
       current.markKilled();
-      container.stop(STOP_SECONDS);
+      container.stop(STOP_TIMEOUT_SECONDS);
       current.awaitLog();
     }
     DockerSweeper.remove(client, container.id());

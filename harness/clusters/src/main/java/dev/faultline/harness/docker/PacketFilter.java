@@ -37,27 +37,27 @@ record PacketFilter(
   }
 
   /** Returns the nft command that deletes {@code table}, and succeeds even if it does not exist. */
-  static String removal(String table) {
+  static String deleteTableCommand(String table) {
     return "add table bridge " + table + "; delete table bridge " + table;
   }
 
   /** Installs a filter between {@code pods} that initially drops nothing. */
-  static PacketFilter install(DockerClient client, String run, Map<String, Pod> pods)
+  static PacketFilter install(DockerClient client, String runId, Map<String, Pod> pods)
       throws IOException {
     String sidecar =
-        editor(client, Engine.labels(run))
-            .withName("faultline-" + run + "-filter")
+        createNftContainer(client, Engine.labels(runId))
+            .withName("faultline-" + runId + "-filter")
             .withEntrypoint("sleep")
             .withCmd("2147483647")
             .exec()
             .getId();
     client.startContainerCmd(sidecar).exec();
     PacketFilter filter =
-        new PacketFilter(client, sidecar, table(run), Maps.transformValues(pods, Pod::address));
-    filter.edit(
+        new PacketFilter(client, sidecar, table(runId), Maps.transformValues(pods, Pod::address));
+    filter.runNft(
         ("%2$s; add table bridge %1$s; add set bridge %1$s cut { type ipv4_addr . ipv4_addr ; };"
                 + " add chain bridge %1$s links { type filter hook forward priority -300 ; }; %3$s")
-            .formatted(filter.table, removal(filter.table), filter.cutRule()));
+            .formatted(filter.table, deleteTableCommand(filter.table), filter.cutRule()));
     return filter;
   }
 
@@ -65,7 +65,7 @@ record PacketFilter(
    * Returns a command that creates a container with permission to edit the nftables rules of the
    * engine's host.
    */
-  static CreateContainerCmd editor(DockerClient client, Map<String, String> labels) {
+  static CreateContainerCmd createNftContainer(DockerClient client, Map<String, String> labels) {
     return client
         .createContainerCmd(Pod.IMAGE)
         .withLabels(labels)
@@ -78,11 +78,11 @@ record PacketFilter(
   }
 
   void shape(Map<Link, LinkState> states) throws IOException {
-    edit(String.join("; ", edits(states)));
+    runNft(String.join("; ", nftCommands(states)));
   }
 
   /** Returns the nft commands of the transaction that applies {@code states} to the links. */
-  List<String> edits(Map<Link, LinkState> states) {
+  List<String> nftCommands(Map<Link, LinkState> states) {
     List<String> cuts = new ArrayList<>();
     Map<Link, Double> losses = new TreeMap<>();
     states.forEach((link, state) -> {
@@ -92,15 +92,15 @@ record PacketFilter(
         losses.put(link, state.stallProbability());
       }
     });
-    List<String> edits = new ArrayList<>();
-    edits.add("flush chain bridge " + table + " links");
-    edits.add("flush set bridge " + table + " cut");
+    List<String> nftCommands = new ArrayList<>();
+    nftCommands.add("flush chain bridge " + table + " links");
+    nftCommands.add("flush set bridge " + table + " cut");
     if (!cuts.isEmpty()) {
-      edits.add("add element bridge " + table + " cut { " + String.join(", ", cuts) + " }");
+      nftCommands.add("add element bridge " + table + " cut { " + String.join(", ", cuts) + " }");
     }
-    edits.add(cutRule());
-    losses.forEach((link, share) ->
-        edits.add(
+    nftCommands.add(cutRule());
+    losses.forEach((link, lossProbability) ->
+        nftCommands.add(
             String.format(
                 Locale.ROOT,
                 "add rule bridge %s links ip saddr %s ip daddr %s numgen random mod 1000 < %d"
@@ -108,15 +108,15 @@ record PacketFilter(
                 table,
                 address(link.from()),
                 address(link.to()),
-                Math.max(1, Math.round(share * 1000)))));
-    return edits;
+                Math.max(1, Math.round(lossProbability * 1000)))));
+    return nftCommands;
   }
 
   private String address(String node) {
     return Objects.requireNonNull(addresses.get(node), node);
   }
 
-  private void edit(String commands) throws IOException {
+  private void runNft(String commands) throws IOException {
     try {
       new ContainerCommand(List.of("nft", commands)).run(client, sidecar);
     } catch (IOException e) {

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * container, and it runs the link agent, which probes the network from the node's position. Its
  * methods block briefly.
  *
- * @param published maps container ports to the ports published on this machine's loopback address;
- *     empty if containers are reached at their own addresses
+ * @param publishedPorts maps container ports to the ports published on this machine's loopback
+ *     address; empty if containers are reached at their own addresses
  * @param peerPort the port on which the node listens for its peers; 0 if unknown
  */
 record Pod(
@@ -41,7 +41,7 @@ record Pod(
     ClusterNetwork network,
     String id,
     String address,
-    Map<Integer, Integer> published,
+    Map<Integer, Integer> publishedPorts,
     int peerPort) {
 
   static final String IMAGE = "faultline/net:latest";
@@ -50,7 +50,7 @@ record Pod(
   private static final int AGENT_PORT = 7999;
 
   /** A port on which nothing listens, so that connections are refused. */
-  private static final int REFUSING_PORT = 1;
+  private static final int CLOSED_PORT = 1;
 
   private static final Duration AGENT_START_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration AGENT_REQUEST_TIMEOUT = Duration.ofSeconds(2);
@@ -61,16 +61,16 @@ record Pod(
    * Environment variable. The value {@code published} forces the use of published ports on any
    * engine.
    */
-  private static final String OVERRIDE = "FAULTLINE_DOCKER_PORTS";
+  private static final String PORT_MODE_VARIABLE = "FAULTLINE_DOCKER_PORTS";
 
   /**
    * A DNS server address at which lookups fail immediately. Otherwise the engine would forward
    * names that are not in the hosts file to this machine's DNS server.
    */
-  private static final String NOBODY = "127.0.0.1";
+  private static final String DEAD_DNS_SERVER = "127.0.0.1";
 
   private static final int STATUS_NOT_CONNECTED = 404;
-  private static final String HARNESS = "host.docker.internal";
+  private static final String HARNESS_HOST_NAME = "host.docker.internal";
 
   /**
    * Creates and starts a node's pod, and waits until its agent responds. If a port has been taken
@@ -78,7 +78,7 @@ record Pod(
    *
    * @param service the service that will run in the pod's namespace
    * @param hosts extra entries for the node's hosts file
-   * @param free allocates ports on this machine; shared by pods that start concurrently
+   * @param portAllocator allocates ports on this machine; shared by pods that start concurrently
    */
   static Pod start(
       DockerClient client,
@@ -88,27 +88,27 @@ record Pod(
       Map<String, String> labels,
       Service service,
       List<String> hosts,
-      Ports free)
+      Ports portAllocator)
       throws IOException {
     ContainerImage image = service.image();
-    Set<Integer> inside =
+    Set<Integer> containerPorts =
         new LinkedHashSet<>(List.of(image.clientPort(), image.peerPort(), image.metricsPort()));
-    inside.remove(0);
+    containerPorts.remove(0);
     for (int attempt = 1; ; attempt++) {
-      Map<Integer, Integer> published = publish(network, inside, free);
+      Map<Integer, Integer> publishedPorts = publish(network, containerPorts, portAllocator);
       List<PortBinding> bindings =
-          published.entrySet().stream()
+          publishedPorts.entrySet().stream()
               .map(port -> PortBinding.parse("127.0.0.1:" + port.getValue() + ":" + port.getKey()))
               .toList();
       String id = null;
       try {
-        List<String> known = new ArrayList<>(hosts);
-        known.add(HARNESS + ":host-gateway");
+        List<String> extraHosts = new ArrayList<>(hosts);
+        extraHosts.add(HARNESS_HOST_NAME + ":host-gateway");
         HostConfig host =
             HostConfig.newHostConfig()
                 .withNetworkMode(network.id())
                 .withPortBindings(bindings)
-                .withExtraHosts(known.toArray(String[]::new))
+                .withExtraHosts(extraHosts.toArray(String[]::new))
                 .withCapAdd(Capability.NET_ADMIN);
         CreateContainerCmd create =
             client
@@ -118,15 +118,15 @@ record Pod(
                 .withIpv4Address(address)
                 .withExposedPorts(bindings.stream().map(PortBinding::getExposedPort).toList())
                 .withHostConfig(host);
-        if (service.usesNames()) {
+        if (service.usesHostNames()) {
           create
               .withHostName(service.network().hostName())
               .withDomainName(service.network().domainName());
-          host.withDns(NOBODY).withSysctls(service.network().sysctls());
+          host.withDns(DEAD_DNS_SERVER).withSysctls(service.network().sysctls());
         }
         id = create.exec().getId();
         client.startContainerCmd(id).exec();
-        Pod pod = new Pod(client, network, id, address, published, image.peerPort());
+        Pod pod = new Pod(client, network, id, address, publishedPorts, image.peerPort());
         pod.awaitAgent(name);
         return pod;
       } catch (DockerException e) {
@@ -146,17 +146,17 @@ record Pod(
    * network, since it then uses their own addresses, which survive kills and restarts.
    */
   private static Map<Integer, Integer> publish(
-      ClusterNetwork network, Set<Integer> inside, Ports free) throws IOException {
-    Map<Integer, Integer> published = new LinkedHashMap<>();
-    if (!network.isOnThisMachine() || "published".equals(System.getenv(OVERRIDE))) {
-      synchronized (free) {
-        published.put(AGENT_PORT, free.next());
-        for (int port : inside) {
-          published.put(port, free.next());
+      ClusterNetwork network, Set<Integer> containerPorts, Ports portAllocator) throws IOException {
+    Map<Integer, Integer> publishedPorts = new LinkedHashMap<>();
+    if (!network.isOnThisMachine() || "published".equals(System.getenv(PORT_MODE_VARIABLE))) {
+      synchronized (portAllocator) {
+        publishedPorts.put(AGENT_PORT, portAllocator.next());
+        for (int port : containerPorts) {
+          publishedPorts.put(port, portAllocator.next());
         }
       }
     }
-    return published;
+    return publishedPorts;
   }
 
   /**
@@ -170,19 +170,19 @@ record Pod(
   }
 
   private void awaitAgent(String name) throws IOException {
-    long giveUp = System.nanoTime() + AGENT_START_TIMEOUT.toNanos();
+    long deadlineNanos = System.nanoTime() + AGENT_START_TIMEOUT.toNanos();
     while (true) {
       try {
         var unused = agent().request("ping", AGENT_REQUEST_TIMEOUT);
         return;
       } catch (IOException e) {
-        if (System.nanoTime() - giveUp > 0) {
+        if (System.nanoTime() - deadlineNanos > 0) {
           throw new IOException(
               "the container %s does not respond at %s%s"
                   .formatted(
                       name,
                       NodeAddresses.text(agent().address()),
-                      published.isEmpty()
+                      publishedPorts.isEmpty()
                           ? ""
                           : ", a published port. Check that the container engine runs on this machine"),
               e);
@@ -193,7 +193,7 @@ record Pod(
   }
 
   LinkAgent agent() {
-    return new LinkAgent(seenFromHere(AGENT_PORT));
+    return new LinkAgent(externalAddress(AGENT_PORT));
   }
 
   /**
@@ -201,19 +201,19 @@ record Pod(
    * port is unknown, it is a closed port: a refusal also proves reachability, and is the cheapest
    * response on a busy machine.
    */
-  InetSocketAddress peer() {
-    return seenFromInside(peerPort == 0 ? REFUSING_PORT : peerPort);
+  InetSocketAddress probeAddress() {
+    return internalAddress(peerPort == 0 ? CLOSED_PORT : peerPort);
   }
 
   /**
    * Resets the node's stalled connections to {@code peer}. If the peer port is unknown, it resets
    * all connections to that address except the agent's.
    */
-  void resetConnections(Pod peer, Duration within) throws IOException {
+  void resetConnections(Pod peer, Duration timeout) throws IOException {
     if (peerPort == 0) {
       resetAll("dst " + peer.address);
     } else {
-      agent().resetConnections(peer.seenFromInside(peerPort), within);
+      agent().resetConnections(peer.internalAddress(peerPort), timeout);
     }
   }
 
@@ -221,31 +221,32 @@ record Pod(
    * Resets the node's connections to peers and clients. If the peer port is unknown, it resets all
    * non-loopback connections except the agent's.
    */
-  void resetConnections(int clientPort, Duration within) throws IOException {
+  void resetConnections(int clientPort, Duration timeout) throws IOException {
     if (peerPort == 0) {
       resetAll("not dst 127.0.0.0/8");
     } else {
-      agent().resetConnections(peerPort, within);
-      agent().resetConnections(clientPort, within);
+      agent().resetConnections(peerPort, timeout);
+      agent().resetConnections(clientPort, timeout);
     }
   }
 
-  private void resetAll(String whose) throws IOException {
-    String others = "( %s and sport != :%2$d and dport != :%2$d )".formatted(whose, AGENT_PORT);
+  private void resetAll(String addressFilter) throws IOException {
+    String filter =
+        "( %s and sport != :%2$d and dport != :%2$d )".formatted(addressFilter, AGENT_PORT);
     var unused =
         new ContainerCommand(
-                List.of("ss", "-KHtn", "state", "connected", "exclude", "time-wait", others))
+                List.of("ss", "-KHtn", "state", "connected", "exclude", "time-wait", filter))
             .run(client, id);
   }
 
   /** Returns the address at which the harness reaches {@code port} of the node. */
-  InetSocketAddress seenFromHere(int port) {
-    @Nullable Integer outside = published.get(port);
-    return outside == null ? seenFromInside(port) : Loopback.at(outside);
+  InetSocketAddress externalAddress(int port) {
+    @Nullable Integer hostPort = publishedPorts.get(port);
+    return hostPort == null ? internalAddress(port) : Loopback.at(hostPort);
   }
 
   /** Returns the address at which other nodes reach {@code port} of the node. */
-  InetSocketAddress seenFromInside(int port) {
+  InetSocketAddress internalAddress(int port) {
     return new InetSocketAddress(InetAddresses.forString(address), port);
   }
 
@@ -254,20 +255,21 @@ record Pod(
    * Nodes are given this address instead of a host name, because some programs query DNS before the
    * hosts file.
    */
-  InetAddress harness() throws IOException {
+  InetAddress harnessAddress() throws IOException {
     String hosts = new ContainerCommand(List.of("cat", "/etc/hosts")).run(client, id);
     return hosts
         .lines()
-        .filter(line -> line.endsWith(HARNESS))
+        .filter(line -> line.endsWith(HARNESS_HOST_NAME))
         .map(line -> line.split("\\s", 2)[0])
         .filter(host -> host.contains(".")) // Docker Desktop also lists an IPv6 address.
         .findFirst()
         .map(InetAddresses::forString)
-        .orElseThrow(
-            () -> new IOException("the container engine provides no IPv4 address for " + HARNESS));
+        .orElseThrow(() ->
+            new IOException(
+                "the container engine provides no IPv4 address for " + HARNESS_HOST_NAME));
   }
 
-  void unplug() {
+  void disconnect() {
     try {
       client
           .disconnectFromNetworkCmd()
@@ -276,14 +278,14 @@ record Pod(
           .withForce(true)
           .exec();
     } catch (DockerException e) {
-      if (e.getHttpStatus() != STATUS_NOT_CONNECTED && isPluggedIn()) {
+      if (e.getHttpStatus() != STATUS_NOT_CONNECTED && isConnected()) {
         throw e;
       }
     }
   }
 
-  void plugIn() {
-    if (isPluggedIn()) {
+  void reconnect() {
+    if (isConnected()) {
       return;
     }
     client
@@ -296,7 +298,7 @@ record Pod(
         .exec();
   }
 
-  private boolean isPluggedIn() {
+  private boolean isConnected() {
     return client
         .inspectContainerCmd(id)
         .exec()

@@ -107,7 +107,7 @@ record RedirectedLinks(ConnectionProxies proxies, DockerInfrastructure infrastru
       Pod server = pod(to.getKey());
       for (int port : to.getValue()) {
         InetSocketAddress proxy =
-            proxies.forward(new Link(from, to.getKey()), server.seenFromInside(port));
+            proxies.forward(new Link(from, to.getKey()), server.internalAddress(port));
         commands.add(
             "add rule ip faultline links ip daddr %s tcp dport %s dnat to %s"
                 .formatted(server.address(), port, NodeAddresses.text(proxy)));
@@ -127,8 +127,8 @@ record RedirectedLinks(ConnectionProxies proxies, DockerInfrastructure infrastru
   }
 
   @Override
-  public Map<String, InetSocketAddress> dialledBy(String node) {
-    return Maps.transformValues(infrastructure.pods, Pod::peer);
+  public Map<String, InetSocketAddress> peerAddressesFor(String node) {
+    return Maps.transformValues(infrastructure.pods, Pod::probeAddress);
   }
 
   @Override
@@ -142,8 +142,8 @@ record RedirectedLinks(ConnectionProxies proxies, DockerInfrastructure infrastru
   /** The proxies' probe does not reach a pod, so it would not notice that one is disconnected. */
   @Override
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
-    return infrastructure.unplugged.contains(link.from())
-            || infrastructure.unplugged.contains(link.to())
+    return infrastructure.disconnectedNodes.contains(link.from())
+            || infrastructure.disconnectedNodes.contains(link.to())
         ? CompletableFuture.failedFuture(new IOException("an end of " + link + " is disconnected"))
         : proxies.probe(link, payloadBytes);
   }

@@ -43,10 +43,10 @@ final class RunMounts {
   private final Map<String, String> labels;
   private final Map<ServiceMount, Mount> copied = new HashMap<>();
 
-  RunMounts(DockerClient client, String run) {
+  RunMounts(DockerClient client, String runId) {
     this.client = client;
-    this.volumePrefix = "faultline-" + run;
-    this.labels = Engine.labels(run);
+    this.volumePrefix = "faultline-" + runId;
+    this.labels = Engine.labels(runId);
   }
 
   /**
@@ -83,7 +83,7 @@ final class RunMounts {
     new MountCopier(client, labels)
         .copy("the volume " + mount.source(), Optional.empty(), volume, List.of(subpath), 0);
     String mountPoint = client.inspectVolumeCmd(volume).exec().getMountpoint();
-    copied.put(mount, at(mount, MountType.BIND).withSource(mountPoint + "/" + subpath));
+    copied.put(mount, newMount(mount, MountType.BIND).withSource(mountPoint + "/" + subpath));
   }
 
   /** Returns what the container really mounts in place of {@code mount}. */
@@ -94,19 +94,19 @@ final class RunMounts {
     }
     return switch (mount.kind()) {
       case TMPFS ->
-          at(mount, MountType.TMPFS)
+          newMount(mount, MountType.TMPFS)
               .withTmpfsOptions(
                   new TmpfsOptions()
                       .withSizeBytes(mount.options().tmpfsBytes())
                       .withMode(mount.options().tmpfsMode()));
-      case ANONYMOUS_VOLUME -> anonymous(mount);
+      case ANONYMOUS_VOLUME -> anonymousVolume(mount);
       case VOLUME -> volume(mount, volumePrefix + "-" + mount.source());
-      case HOST_RESOURCE -> at(mount, MountType.BIND).withSource(mount.source());
+      case HOST_RESOURCE -> newMount(mount, MountType.BIND).withSource(mount.source());
       case HOST_PATH, BOUND_VOLUME, EXTERNAL_VOLUME -> {
         if (!mount.readOnly() || !mount.isHostData()) {
           throw new IllegalStateException(mount.source() + " was not copied");
         }
-        yield at(mount, MountType.BIND).withSource(mount.source());
+        yield newMount(mount, MountType.BIND).withSource(mount.source());
       }
     };
   }
@@ -116,14 +116,16 @@ final class RunMounts {
    * writable named one.
    */
   Mount resolveErased(ServiceMount mount) {
-    return mount.kind() == Kind.VOLUME && !mount.readOnly() ? anonymous(mount) : resolve(mount);
+    return mount.kind() == Kind.VOLUME && !mount.readOnly()
+        ? anonymousVolume(mount)
+        : resolve(mount);
   }
 
   /**
    * Turns the mount of an anonymous volume into that of a volume of the run, which is the same for
    * the same {@code owner} and target. Returns any other mount unchanged.
    */
-  Mount named(Mount mount, String owner) {
+  Mount toNamedVolume(Mount mount, String owner) {
     if (mount.getType() != MountType.VOLUME || mount.getSource() != null) {
       return mount;
     }
@@ -135,8 +137,8 @@ final class RunMounts {
         .withVolumeOptions(options.withLabels(labels));
   }
 
-  private Mount anonymous(ServiceMount mount) {
-    return at(mount, MountType.VOLUME)
+  private Mount anonymousVolume(ServiceMount mount) {
+    return newMount(mount, MountType.VOLUME)
         .withVolumeOptions(new VolumeOptions().withNoCopy(mount.options().noCopy()));
   }
 
@@ -150,22 +152,23 @@ final class RunMounts {
   static Map<Path, List<ServiceMount>> treesToCopy(
       List<ServiceMount> mounts, List<Path> writableMountPoints) {
     List<ServiceMount> onHost = mounts.stream().filter(ServiceMount::isHostData).toList();
-    List<Path> written =
+    List<Path> writablePaths =
         onHost.stream().filter(mount -> !mount.readOnly()).map(RunMounts::path).toList();
-    List<ServiceMount> needed = new ArrayList<>();
+    List<ServiceMount> toCopy = new ArrayList<>();
     for (ServiceMount mount : onHost) {
       Path path = path(mount);
       if (Files.notExists(path)
-          || written.stream().anyMatch(other -> other.startsWith(path) || path.startsWith(other))
+          || writablePaths.stream()
+              .anyMatch(other -> other.startsWith(path) || path.startsWith(other))
           || writableMountPoints.stream()
               .anyMatch(point -> point.startsWith(path) && !point.equals(path))) {
-        needed.add(mount);
+        toCopy.add(mount);
       }
     }
     Map<Path, List<ServiceMount>> trees = new LinkedHashMap<>();
-    for (ServiceMount mount : needed) {
+    for (ServiceMount mount : toCopy) {
       Path root = path(mount);
-      for (ServiceMount other : needed) {
+      for (ServiceMount other : toCopy) {
         root = root.startsWith(path(other)) ? path(other) : root;
       }
       trees.computeIfAbsent(root, unused -> new ArrayList<>()).add(mount);
@@ -194,12 +197,14 @@ final class RunMounts {
     String mountPoint = client.inspectVolumeCmd(volume).exec().getMountpoint();
     for (ServiceMount mount : mounts) {
       String subpath =
-          Files.isRegularFile(root) ? MountCopier.FILE : root.relativize(path(mount)).toString();
+          Files.isRegularFile(root)
+              ? MountCopier.SINGLE_FILE_NAME
+              : root.relativize(path(mount)).toString();
       copied.put(
           mount,
           subpath.isEmpty()
               ? volume(mount, volume)
-              : at(mount, MountType.BIND).withSource(mountPoint + "/" + subpath));
+              : newMount(mount, MountType.BIND).withSource(mountPoint + "/" + subpath));
     }
   }
 
@@ -234,7 +239,7 @@ final class RunMounts {
 
   /** Docker fills an empty volume from the image, but never a bind mount. */
   private Mount volume(ServiceMount mount, String name) {
-    return at(mount, MountType.VOLUME)
+    return newMount(mount, MountType.VOLUME)
         .withSource(name)
         .withVolumeOptions(
             new VolumeOptions()
@@ -242,7 +247,7 @@ final class RunMounts {
                 .withNoCopy(mount.kind() == Kind.HOST_PATH || mount.options().noCopy()));
   }
 
-  private static Mount at(ServiceMount mount, MountType type) {
+  private static Mount newMount(ServiceMount mount, MountType type) {
     return new Mount().withType(type).withTarget(mount.target()).withReadOnly(mount.readOnly());
   }
 

@@ -30,7 +30,7 @@ public final class ServiceImages implements ComposeFile.Images {
 
   private static final Duration ABANDONED_AFTER = Duration.ofMinutes(1);
 
-  private static final String SELF = Long.toString(ProcessHandle.current().pid());
+  private static final String CURRENT_PID = Long.toString(ProcessHandle.current().pid());
 
   private final Map<String, Boolean> haveCommands = new LinkedHashMap<>();
   private boolean hasTriedToConnect;
@@ -45,7 +45,7 @@ public final class ServiceImages implements ComposeFile.Images {
       hasTriedToConnect = true;
       try {
         client = Optional.of(Engine.connect().client());
-        removeOthers(client.get());
+        removeAbandonedContainers(client.get());
       } catch (EnvironmentException unused) {
         client = Optional.empty();
       }
@@ -57,21 +57,21 @@ public final class ServiceImages implements ComposeFile.Images {
    * Removes containers that a killed Faultline process left here. The process id alone proves
    * nothing, because the owner may be in another PID namespace, so the container must be old too.
    */
-  private static void removeOthers(DockerClient engine) {
-    long oldBefore = Instant.now().minus(ABANDONED_AFTER).getEpochSecond();
-    for (Container left :
+  private static void removeAbandonedContainers(DockerClient engine) {
+    long cutoffSeconds = Instant.now().minus(ABANDONED_AFTER).getEpochSecond();
+    for (Container container :
         engine.listContainersCmd().withShowAll(true).withLabelFilter(List.of(LABEL)).exec()) {
-      Long owner = Longs.tryParse(left.getLabels().getOrDefault(LABEL, ""));
+      Long owner = Longs.tryParse(container.getLabels().getOrDefault(LABEL, ""));
       if (owner != null
-          && "created".equals(left.getState())
-          && left.getCreated() < oldBefore
+          && "created".equals(container.getState())
+          && container.getCreated() < cutoffSeconds
           && ProcessHandle.of(owner).isEmpty()) {
-        DockerSweeper.remove(engine, left.getId());
+        DockerSweeper.remove(engine, container.getId());
       }
     }
   }
 
-  private Optional<DockerClient> clientThatHas(Service service) {
+  private Optional<DockerClient> clientWithImage(Service service) {
     if (client().isPresent()) {
       try {
         new Images(new EngineImages(client().get(), unused -> {}), unused -> {}).ensure(service);
@@ -84,9 +84,9 @@ public final class ServiceImages implements ComposeFile.Images {
   }
 
   @Override
-  public boolean openPorts(Service service) {
+  public boolean exposesPorts(Service service) {
     String image = service.image().reference();
-    return clientThatHas(service)
+    return clientWithImage(service)
         .map(engine -> engine.inspectImageCmd(image).exec().getConfig())
         .map(ContainerConfig::getExposedPorts)
         .filter(ports -> ports.length > 0)
@@ -94,22 +94,22 @@ public final class ServiceImages implements ComposeFile.Images {
   }
 
   @Override
-  public boolean haveCommands(Service service) {
+  public boolean hasTestCommands(Service service) {
     return haveCommands.computeIfAbsent(
         service.image().reference(),
         image ->
-            clientThatHas(service)
-                .filter(engine -> has(engine, image, ComposeFile.COMMANDS))
+            clientWithImage(service)
+                .filter(engine -> hasDirectory(engine, image, ComposeFile.TEST_COMMANDS_DIRECTORY))
                 .isPresent());
   }
 
-  private static boolean has(DockerClient engine, String image, String folder) {
+  private static boolean hasDirectory(DockerClient engine, String image, String folder) {
     String id = "";
     try {
       id =
           engine
               .createContainerCmd(image)
-              .withLabels(Map.of(LABEL, SELF))
+              .withLabels(Map.of(LABEL, CURRENT_PID))
               .withCmd("-") // The image may have no default command.
               .exec()
               .getId();

@@ -12,7 +12,7 @@ import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.ClientEndpoint;
-import dev.faultline.harness.system.DrivenSystem;
+import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.NodeAddresses;
@@ -45,7 +45,7 @@ public final class ExistingCluster implements ManagedCluster {
 
   private final ClusterLayout layout;
   private final Map<String, InetSocketAddress> endpoints;
-  private final Keyspace keys;
+  private final Keyspace keyspace;
   private final RunLedger ledger;
   private final NodeProbes probes;
   private boolean isClosed;
@@ -53,11 +53,11 @@ public final class ExistingCluster implements ManagedCluster {
   private ExistingCluster(
       ClusterLayout layout,
       Map<String, InetSocketAddress> endpoints,
-      Keyspace keys,
+      Keyspace keyspace,
       RunLedger ledger) {
     this.layout = layout;
     this.endpoints = endpoints;
-    this.keys = keys;
+    this.keyspace = keyspace;
     this.ledger = ledger;
     this.probes = new NodeProbes(layout.system(), endpoints, Map.of());
   }
@@ -69,7 +69,7 @@ public final class ExistingCluster implements ManagedCluster {
    * @throws UserError naming the first one that cannot
    */
   public static void validate(SystemUnderTest system) {
-    var unused = keysOf(system, KeySweeper.newPrefix("check"));
+    var unused = keyspaceOf(system, KeySweeper.newPrefix("check"));
   }
 
   /**
@@ -85,8 +85,8 @@ public final class ExistingCluster implements ManagedCluster {
       RunLedger ledger)
       throws IOException, EnvironmentException {
     String prefix = KeySweeper.newPrefix(ledger.id());
-    Keyspace keys =
-        keysOf(layout.system(), prefix)
+    Keyspace keyspace =
+        keyspaceOf(layout.system(), prefix)
             .orElseThrow(() ->
                 new EnvironmentException(
                     "cannot test %s with --cluster existing: its clients could overwrite data that is already there"
@@ -94,15 +94,18 @@ public final class ExistingCluster implements ManagedCluster {
                     "An SQL system needs 'tables'. An HTTP system needs 'remove' and must have no"
                         + " custom operations. A Java driver needs remove(prefix, node) or"
                         + " withKeyPrefix(prefix). See docs/how-to/existing-cluster.md."));
-    Map<String, InetSocketAddress> named = new LinkedHashMap<>();
-    layout.nodes().forEach(node -> named.put(node, endpoints.get(named.size())));
-    KeySweeper.note(ledger, prefix, endpoints, source);
-    return new ExistingCluster(layout, named, keys, ledger);
+    Map<String, InetSocketAddress> endpointsByNode = new LinkedHashMap<>();
+    layout
+        .nodes()
+        .forEach(node -> endpointsByNode.put(node, endpoints.get(endpointsByNode.size())));
+    KeySweeper.register(ledger, prefix, endpoints, source);
+    return new ExistingCluster(layout, endpointsByNode, keyspace, ledger);
   }
 
   /** Returns the keys under {@code prefix}; empty if the clients cannot be confined to them. */
-  static Optional<Keyspace> keysOf(SystemUnderTest system, String prefix) {
-    return (system instanceof DrivenSystem driven ? driven.driver() : system).withKeyPrefix(prefix);
+  static Optional<Keyspace> keyspaceOf(SystemUnderTest system, String prefix) {
+    return (system instanceof DriverBackedSystem driven ? driven.driver() : system)
+        .withKeyPrefix(prefix);
   }
 
   @Override
@@ -112,7 +115,7 @@ public final class ExistingCluster implements ManagedCluster {
 
   @Override
   public ClientFactory clients(SystemUnderTest system, Duration timeout) {
-    return keys.clients(endpoints, timeout);
+    return keyspace.clients(endpoints, timeout);
   }
 
   @Override
@@ -143,7 +146,7 @@ public final class ExistingCluster implements ManagedCluster {
 
   /** Returns the node as a custom fault sees it, with only its name and address. */
   @Override
-  public CompletionStage<FaultedNode> faulted(String node) {
+  public CompletionStage<FaultedNode> faultTarget(String node) {
     InetSocketAddress endpoint = address(node);
     NodeAddresses addresses =
         new NodeAddresses(
@@ -170,23 +173,23 @@ public final class ExistingCluster implements ManagedCluster {
 
   /** Does nothing, because the cluster's operator is responsible for restarting nodes. */
   @Override
-  public CompletionStage<Void> mayEnd(String node, String fault, boolean may) {
-    return done();
+  public CompletionStage<Void> setExitAllowed(String node, String fault, boolean allowed) {
+    return completedStage();
   }
 
   @Override
   public CompletionStage<Void> startAll() {
-    return done();
+    return completedStage();
   }
 
   @Override
   public CompletionStage<Void> start(String node) {
-    return done();
+    return completedStage();
   }
 
   @Override
   public CompletionStage<Void> kill(String node) {
-    return done();
+    return completedStage();
   }
 
   @Override
@@ -197,10 +200,10 @@ public final class ExistingCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<Void> resume(String node) {
-    return done();
+    return completedStage();
   }
 
-  private static CompletionStage<Void> done() {
+  private static CompletionStage<Void> completedStage() {
     return CompletableFuture.completedFuture(null);
   }
 
@@ -241,9 +244,9 @@ public final class ExistingCluster implements ManagedCluster {
       isClosed = true;
       probes.close();
       try {
-        keys.remove(endpoints);
+        keyspace.remove(endpoints);
       } catch (IOException e) {
-        ledger.keep();
+        ledger.retain();
         Throwable[] reasons = e.getSuppressed();
         throw new IOException(
             e.getMessage() + "; the next run will try again", reasons.length == 0 ? e : reasons[0]);

@@ -34,7 +34,7 @@ public final class KeySweeper implements Sweeper {
   /** Only a prefix of this form is swept, so a damaged ledger cannot widen the deletion. */
   private static final Pattern RUN_PREFIX = Pattern.compile("faultline/\\d+-[\\w.-]+/");
 
-  private final Systems systems;
+  private final SystemLoader systemLoader;
 
   /**
    * What is needed to load a system again.
@@ -45,14 +45,14 @@ public final class KeySweeper implements Sweeper {
   public record SystemSource(String system, List<Path> plugins) {}
 
   /** Loads systems. */
-  public interface Systems {
+  public interface SystemLoader {
 
     /** Applies {@code action} to the system. Its classes are available until the action returns. */
     <T> T withSystem(SystemSource source, Function<SystemUnderTest, T> action);
   }
 
-  public KeySweeper(Systems systems) {
-    this.systems = systems;
+  public KeySweeper(SystemLoader systemLoader) {
+    this.systemLoader = systemLoader;
   }
 
   /**
@@ -64,7 +64,7 @@ public final class KeySweeper implements Sweeper {
   }
 
   /** Records that the run is about to write keys that start with {@code prefix}. */
-  static void note(
+  static void register(
       RunLedger ledger, String prefix, List<InetSocketAddress> endpoints, SystemSource source)
       throws IOException {
     List<String> fields = new ArrayList<>();
@@ -75,7 +75,7 @@ public final class KeySweeper implements Sweeper {
     for (Path plugin : source.plugins()) {
       fields.add(URLEncoder.encode(plugin.toString(), StandardCharsets.UTF_8));
     }
-    ledger.note(KIND, fields.toArray(String[]::new));
+    ledger.register(KIND, fields.toArray(String[]::new));
   }
 
   @Override
@@ -106,11 +106,11 @@ public final class KeySweeper implements Sweeper {
             decoded.isEmpty() ? DEFAULT_SYSTEM : decoded.getFirst(),
             decoded.stream().skip(1).map(Path::of).toList());
     try {
-      systems.withSystem(
+      systemLoader.withSystem(
           source,
-          known -> {
+          system -> {
             try {
-              ExistingCluster.keysOf(known, prefix)
+              ExistingCluster.keyspaceOf(system, prefix)
                   .orElseThrow(() -> new IOException("the system no longer supports cleanup"))
                   .remove(endpoints);
               return prefix;

@@ -37,15 +37,15 @@ public final class OrphanSweeper {
    * @throws IOException if a resource could not be removed; all removals are still attempted
    */
   public List<String> sweep() throws IOException {
-    List<String> ended = new ArrayList<>();
+    List<String> removed = new ArrayList<>();
     List<IOException> failures = new ArrayList<>();
     if (!Files.isDirectory(directory)) {
-      return ended;
+      return removed;
     }
     try (DirectoryStream<Path> ledgers = Files.newDirectoryStream(directory, RunLedger::isLedger)) {
       for (Path ledger : ledgers) {
         try {
-          sweep(ledger, ended, failures);
+          sweep(ledger, removed, failures);
         } catch (NoSuchFileException unused) {
           // Its owner or another sweeper has just deleted it.
         } catch (IOException e) {
@@ -56,16 +56,16 @@ public final class OrphanSweeper {
     if (!failures.isEmpty()) {
       throw failures.getLast();
     }
-    return ended;
+    return removed;
   }
 
   /**
    * If the ledger's owner is dead, processes every line, and deletes the ledger unless a cleanup
    * failed or was postponed.
    */
-  private void sweep(Path ledger, List<String> ended, List<IOException> failures)
+  private void sweep(Path ledger, List<String> removed, List<IOException> failures)
       throws IOException {
-    if (RunLedger.isOpenHere(ledger)) {
+    if (RunLedger.isOpenInThisJvm(ledger)) {
       return;
     }
     List<List<String>> lines =
@@ -77,7 +77,7 @@ public final class OrphanSweeper {
         || RunLedger.isLocked(ledger)) {
       return;
     }
-    Set<String> later = new LinkedHashSet<>();
+    Set<String> postponed = new LinkedHashSet<>();
     int failuresBefore = failures.size();
     for (List<String> line : lines) {
       Sweeper sweeper = sweepers.get(line.getFirst());
@@ -85,17 +85,17 @@ public final class OrphanSweeper {
         continue; // A remark, or a line truncated when the harness was killed.
       }
       try {
-        ended.addAll(sweeper.sweep(line.subList(1, line.size())));
+        removed.addAll(sweeper.sweep(line.subList(1, line.size())));
       } catch (SweepPostponedException e) {
-        later.add("cleanup postponed: " + e.getMessage());
+        postponed.add("cleanup postponed: " + e.getMessage());
       } catch (IOException e) {
         failures.add(e);
       } catch (RuntimeException e) {
         failures.add(new IOException(String.join(" ", line) + ": " + e, e));
       }
     }
-    ended.addAll(later);
-    if (later.isEmpty() && failures.size() == failuresBefore) {
+    removed.addAll(postponed);
+    if (postponed.isEmpty() && failures.size() == failuresBefore) {
       Files.deleteIfExists(ledger);
     }
   }
@@ -104,8 +104,8 @@ public final class OrphanSweeper {
   private static List<String> pending(List<String> lines) {
     List<String> pending = new ArrayList<>();
     for (String line : lines) {
-      if (line.startsWith(RunLedger.OVER)) {
-        int last = pending.lastIndexOf(line.substring(RunLedger.OVER.length()));
+      if (line.startsWith(RunLedger.REMOVED_PREFIX)) {
+        int last = pending.lastIndexOf(line.substring(RunLedger.REMOVED_PREFIX.length()));
         if (last >= 0) {
           pending.remove(last);
         }
@@ -147,8 +147,8 @@ public final class OrphanSweeper {
 
     private static final long serialVersionUID = 1L;
 
-    public SweepPostponedException(String what, Throwable cause) {
-      super(what, cause);
+    public SweepPostponedException(String message, Throwable cause) {
+      super(message, cause);
     }
   }
 }

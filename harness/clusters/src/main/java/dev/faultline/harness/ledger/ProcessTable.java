@@ -22,10 +22,10 @@ public final class ProcessTable {
    * Tolerance for comparing wall-clock start times, which shift slightly when the clock is
    * adjusted.
    */
-  private static final long SAME_START_MILLIS = 2_000;
+  private static final long START_TOLERANCE_MILLIS = 2_000;
 
   /** Separates the tick count from the boot id in a start time. */
-  private static final String SINCE_BOOT = "@";
+  private static final String BOOT_ID_SEPARATOR = "@";
 
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
@@ -33,9 +33,9 @@ public final class ProcessTable {
    * Indexes of the state and start time in {@code /proc/PID/stat}, counted from the field after the
    * command name. See proc(5).
    */
-  private static final int STATE = 0;
+  private static final int STATE_FIELD = 0;
 
-  private static final int START_TICKS = 19;
+  private static final int START_TICKS_FIELD = 19;
 
   private ProcessTable() {}
 
@@ -49,25 +49,26 @@ public final class ProcessTable {
     }
     try {
       long pid = Long.parseLong(fields.get(0));
-      String start = fields.get(1);
-      if (start.contains(SINCE_BOOT)) {
-        return start(pid).equals(Optional.of(start));
+      String startTime = fields.get(1);
+      if (startTime.contains(BOOT_ID_SEPARATOR)) {
+        return startTime(pid).equals(Optional.of(startTime));
       }
-      OptionalLong now = wallClockStart(pid);
-      return now.isPresent()
-          && Math.abs(now.getAsLong() - Long.parseLong(start)) <= SAME_START_MILLIS;
+      OptionalLong actualStart = wallClockStart(pid);
+      return actualStart.isPresent()
+          && Math.abs(actualStart.getAsLong() - Long.parseLong(startTime))
+              <= START_TOLERANCE_MILLIS;
     } catch (NumberFormatException unused) {
       return false; // The line was truncated when the harness was killed.
     }
   }
 
   /** Returns whether process {@code pid} has exited. A zombie counts as exited. */
-  public static boolean isGone(long pid) {
+  public static boolean hasExited(long pid) {
     return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty() || isZombie(pid);
   }
 
   private static boolean isZombie(long pid) {
-    return stat(directory(pid)).filter(fields -> "Z".equals(fields[STATE])).isPresent();
+    return stat(directory(pid)).filter(fields -> "Z".equals(fields[STATE_FIELD])).isPresent();
   }
 
   /** Returns whether all threads of process {@code pid} are stopped by a signal. */
@@ -95,7 +96,7 @@ public final class ProcessTable {
    * stopped.
    */
   private static boolean isThreadStopped(Path thread) {
-    return stat(thread).filter(fields -> !"T".equals(fields[STATE])).isEmpty();
+    return stat(thread).filter(fields -> !"T".equals(fields[STATE_FIELD])).isEmpty();
   }
 
   /**
@@ -105,12 +106,12 @@ public final class ProcessTable {
    * <p>On Linux the token consists of the clock ticks since boot and the boot id. A wall-clock
    * start time changes when the clock is set, which would make a live harness appear dead.
    */
-  public static Optional<String> start(long pid) {
+  public static Optional<String> startTime(long pid) {
     Optional<String> boot = bootId();
     return boot.isPresent()
         ? stat(directory(pid))
-            .filter(fields -> fields.length > START_TICKS && !"Z".equals(fields[STATE]))
-            .map(fields -> fields[START_TICKS] + SINCE_BOOT + boot.get())
+            .filter(fields -> fields.length > START_TICKS_FIELD && !"Z".equals(fields[STATE_FIELD]))
+            .map(fields -> fields[START_TICKS_FIELD] + BOOT_ID_SEPARATOR + boot.get())
         : wallClockStart(pid).stream().mapToObj(Long::toString).findFirst();
   }
 
@@ -143,7 +144,7 @@ public final class ProcessTable {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
         .flatMap(handle -> handle.info().startInstant())
-        .map(start -> OptionalLong.of(start.toEpochMilli()))
+        .map(startTime -> OptionalLong.of(startTime.toEpochMilli()))
         .orElse(OptionalLong.empty());
   }
 }

@@ -15,16 +15,16 @@ import java.util.concurrent.ConcurrentHashMap;
  * A text file that lists the resources that a run must clean up, so that another process can do so
  * after a crash.
  *
- * <p>The first line is {@code owner PID START}, where START is the {@linkplain ProcessTable#start
- * start time of the process}, which guards against pid reuse. Every other line begins with the kind
- * of its resource; see {@link OrphanSweeper.Sweeper}. The file is deleted when the run has cleaned
- * up. The owner also holds a lock on the file, because its pid means nothing in another container
- * or on another machine that shares the directory. Thread-safe.
+ * <p>The first line is {@code owner PID START}, where START is the {@linkplain
+ * ProcessTable#startTime start time of the process}, which guards against pid reuse. Every other
+ * line begins with the kind of its resource; see {@link OrphanSweeper.Sweeper}. The file is deleted
+ * when the run has cleaned up. The owner also holds a lock on the file, because its pid means
+ * nothing in another container or on another machine that shares the directory. Thread-safe.
  */
 public final class RunLedger implements AutoCloseable {
 
   /** Prefix of a line that cancels an earlier line, which it repeats after the prefix. */
-  public static final String OVER = "over ";
+  public static final String REMOVED_PREFIX = "over ";
 
   private static final String SUFFIX = ".ledger";
 
@@ -32,7 +32,7 @@ public final class RunLedger implements AutoCloseable {
    * The ledgers that this JVM has locked. It must not open them a second time: closing any
    * descriptor of a file releases all of the process's locks on it (see fcntl(2)).
    */
-  private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
+  private static final Set<Path> OPEN_LEDGERS = ConcurrentHashMap.newKeySet();
 
   private final Path file;
   private final String id;
@@ -67,11 +67,11 @@ public final class RunLedger implements AutoCloseable {
     ProcessHandle self = ProcessHandle.current();
     String id = self.pid() + "-" + name;
     // Concurrent runs with different output directories can have the same name.
-    for (int copy = 2; !OPEN.add(directory.resolve(id + SUFFIX).toAbsolutePath()); copy++) {
+    for (int copy = 2; !OPEN_LEDGERS.add(directory.resolve(id + SUFFIX).toAbsolutePath()); copy++) {
       id = self.pid() + "-" + copy + "-" + name;
     }
     Path file = directory.resolve(id + SUFFIX);
-    String start = ProcessTable.start(self.pid()).orElse("0");
+    String start = ProcessTable.startTime(self.pid()).orElse("0");
     Files.write(file, new byte[0]);
 
     RunLedger ledger = new RunLedger(file, id, new FileOutputStream(file.toFile(), true));
@@ -80,13 +80,13 @@ public final class RunLedger implements AutoCloseable {
     } catch (IOException | OverlappingFileLockException unused) {
       // Without file locks, the pid and start time identify the owner.
     }
-    ledger.note("owner", Long.toString(self.pid()), start);
+    ledger.register("owner", Long.toString(self.pid()), start);
     return ledger;
   }
 
   /** Returns whether a run in this JVM is using the ledger {@code file}. */
-  static boolean isOpenHere(Path file) {
-    return OPEN.contains(file.toAbsolutePath());
+  static boolean isOpenInThisJvm(Path file) {
+    return OPEN_LEDGERS.contains(file.toAbsolutePath());
   }
 
   /** Returns whether a run in another process holds the lock on the ledger {@code file}. */
@@ -108,14 +108,14 @@ public final class RunLedger implements AutoCloseable {
    * Call this before creating the resource if its name is known in advance, and otherwise
    * immediately afterwards.
    */
-  public synchronized void note(String kind, String... fields) throws IOException {
+  public synchronized void register(String kind, String... fields) throws IOException {
     append(kind + " " + String.join(" ", fields));
   }
 
   /** Appends a free-form line for people who investigate what a killed harness was doing. */
-  public synchronized void remark(String what) {
+  public synchronized void addComment(String text) {
     try {
-      append(what);
+      append(text);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write the cleanup ledger " + file, e);
     }
@@ -139,7 +139,7 @@ public final class RunLedger implements AutoCloseable {
    * Prevents {@link #close} from deleting the file, so that the next run's sweeper retries a failed
    * cleanup.
    */
-  public void keep() {
+  public void retain() {
     isRetained = true;
   }
 
@@ -151,7 +151,7 @@ public final class RunLedger implements AutoCloseable {
         Files.deleteIfExists(file);
       }
     } finally {
-      OPEN.remove(file.toAbsolutePath());
+      OPEN_LEDGERS.remove(file.toAbsolutePath());
     }
   }
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeProcess implements ClusterNode {
 
-  private static final long GONE_WITHIN_SECONDS = 10;
+  private static final long KILL_TIMEOUT_SECONDS = 10;
   private static final long GRACE_SECONDS = 3;
 
   /**
@@ -48,36 +48,36 @@ final class NodeProcess implements ClusterNode {
    * @param clock the adjustable wall clock that {@code launch} uses; null if it uses the machine's
    *     clock
    */
-  record Start(Launch launch, @Nullable FakeTime clock) {}
+  record StartConfig(Launch launch, @Nullable FakeTime clock) {}
 
   /** Prepares starts that differ from the first. */
-  interface Starts {
+  interface StartConfigFactory {
     /** Returns the start of a node that joins {@code members} with an empty disk. */
-    Start joining(List<String> members) throws IOException;
+    StartConfig forJoin(List<String> members) throws IOException;
 
     /** Switches to the new or the original version, and returns its start with existing data. */
-    default Start install(boolean upgraded) throws IOException {
+    default StartConfig install(boolean upgraded) throws IOException {
       throw new UnsupportedOperationException("this node has only one version");
     }
   }
 
   private final String name;
   private final int clientPort;
-  private Start start;
-  private ClockState clockState = ClockState.RIGHT;
-  private final Starts starts;
+  private StartConfig start;
+  private ClockState clockState = ClockState.NORMAL;
+  private final StartConfigFactory startConfigs;
   private final Path log;
   private final RunLedger ledger;
   private final IntConsumer onUnexpectedExit;
   private final NodeDisk disk;
   private final ProcessMarker marker = ProcessMarker.random();
-  private volatile AllowedExit allowed = AllowedExit.NONE;
-  private volatile @Nullable Life life;
+  private volatile AllowedExit allowedExit = AllowedExit.NONE;
+  private volatile @Nullable Incarnation incarnation;
 
   /**
    * Creates the controller for the process of node {@code name}, without starting it.
    *
-   * @param starts prepares the starts after a replacement or an upgrade
+   * @param startConfigs prepares the starts after a replacement or an upgrade
    * @param disk holds the node's data
    * @param onUnexpectedExit called with the exit code, on any thread, when the process exits
    *     unexpectedly, without {@link #kill}
@@ -85,8 +85,8 @@ final class NodeProcess implements ClusterNode {
   NodeProcess(
       String name,
       int clientPort,
-      Start start,
-      Starts starts,
+      StartConfig start,
+      StartConfigFactory startConfigs,
       NodeDisk disk,
       Path log,
       RunLedger ledger,
@@ -94,7 +94,7 @@ final class NodeProcess implements ClusterNode {
     this.name = name;
     this.clientPort = clientPort;
     this.start = start;
-    this.starts = starts;
+    this.startConfigs = startConfigs;
     this.disk = disk;
     this.log = log;
     this.ledger = ledger;
@@ -105,12 +105,12 @@ final class NodeProcess implements ClusterNode {
    * One incarnation of the process. Whether an exit was requested is tracked per incarnation,
    * because the notification may arrive after the next one has started.
    */
-  private final class Life {
+  private final class Incarnation {
 
     private final NodeProgram program;
     private final BooleanSupplier diskCausedExit;
     private volatile boolean exitRequested;
-    private volatile AllowedExit excused = allowed;
+    private volatile AllowedExit expectedExit = allowedExit;
 
     /**
      * The processes that were sent SIGTERM. They are remembered because children cannot be found
@@ -118,7 +118,7 @@ final class NodeProcess implements ClusterNode {
      */
     private List<ProcessHandle> terminating = List.of();
 
-    Life(NodeProgram program, BooleanSupplier diskCausedExit) {
+    Incarnation(NodeProgram program, BooleanSupplier diskCausedExit) {
       this.program = program;
       this.diskCausedExit = diskCausedExit;
     }
@@ -130,7 +130,7 @@ final class NodeProcess implements ClusterNode {
     private void reportExit() {
       try {
         int exitCode = program.awaitExit();
-        if (!exitRequested && !excused.includes(exitCode) && !diskCausedExit.getAsBoolean()) {
+        if (!exitRequested && !expectedExit.includes(exitCode) && !diskCausedExit.getAsBoolean()) {
           onUnexpectedExit.accept(exitCode);
         }
       } catch (InterruptedException unused) {
@@ -143,7 +143,7 @@ final class NodeProcess implements ClusterNode {
      * error.
      */
     boolean isExitExpected() {
-      return exitRequested || excused != AllowedExit.NONE || diskCausedExit.getAsBoolean();
+      return exitRequested || expectedExit != AllowedExit.NONE || diskCausedExit.getAsBoolean();
     }
 
     /**
@@ -166,12 +166,12 @@ final class NodeProcess implements ClusterNode {
     if (isRunning()) {
       return;
     }
-    BooleanSupplier diskCausedExit = disk.nodeBegins();
+    BooleanSupplier diskCausedExit = disk.beginIncarnation();
     Launch launch = start.launch();
     Files.createDirectories(log.getParent());
     new ProgramOutput(log.toAbsolutePath().resolveSibling("")).rotate();
-    if (life == null) {
-      ProcessSweeper.note(ledger, marker, name);
+    if (incarnation == null) {
+      ProcessSweeper.register(ledger, marker, name);
     }
     ProcessBuilder builder =
         new ProcessBuilder(marker.mark(launch.words()))
@@ -179,10 +179,11 @@ final class NodeProcess implements ClusterNode {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     builder.environment().putAll(launch.environment());
     Process started = builder.start();
-    Life next = new Life(new NodeProgram(started, marker, clientPort), diskCausedExit);
-    life = next;
+    Incarnation next =
+        new Incarnation(new NodeProgram(started, marker, clientPort), diskCausedExit);
+    incarnation = next;
     try {
-      ProcessSweeper.note(ledger, started.toHandle(), name);
+      ProcessSweeper.register(ledger, started.toHandle(), name);
     } catch (IOException e) {
       kill();
       throw e;
@@ -193,29 +194,29 @@ final class NodeProcess implements ClusterNode {
   /** Kills all of the node's processes with SIGKILL and waits until they have exited. */
   @Override
   public void kill() throws IOException {
-    Life current = life;
+    Incarnation current = incarnation;
     if (current == null) {
       return;
     }
     current.requestExit();
-    Set<ProcessHandle> hit = current.program.tree().kill();
+    Set<ProcessHandle> killed = current.program.tree().kill();
     current.terminating.forEach(ProcessHandle::destroyForcibly);
-    if (!ProcessTree.exitsWithin(current.program.launcher().onExit(), GONE_WITHIN_SECONDS)) {
+    if (!ProcessTree.exitsWithin(current.program.launcher().onExit(), KILL_TIMEOUT_SECONDS)) {
       throw new IOException(
           name
               + " (process "
               + current.program.launcher().pid()
               + ") is still running after SIGKILL");
     }
-    if (!ProcessTree.haveEnded(hit, GONE_WITHIN_SECONDS)
-        || !ProcessTree.haveEnded(current.terminating, GONE_WITHIN_SECONDS)) {
+    if (!ProcessTree.allExitWithin(killed, KILL_TIMEOUT_SECONDS)
+        || !ProcessTree.allExitWithin(current.terminating, KILL_TIMEOUT_SECONDS)) {
       throw new IOException("a child process of " + name + " is still running after SIGKILL");
     }
-    marker.killAll(GONE_WITHIN_SECONDS); // Daemons outlive a root that has already exited.
+    marker.killAll(KILL_TIMEOUT_SECONDS); // Daemons outlive a root that has already exited.
     if (current.program.isRunning()) { // Also settles its state before the next start.
       throw new IOException("a daemon of " + name + " is still running after SIGKILL");
     }
-    disk.nodeIsGone();
+    disk.onNodeKilled();
   }
 
   /**
@@ -223,12 +224,13 @@ final class NodeProcess implements ClusterNode {
    * excused, even if it has not been reported yet.
    */
   @Override
-  public void mayEnd(AllowedExit exits) {
-    Life current = life;
-    if (current != null && (exits.compareTo(current.excused) > 0 || current.program.isRunning())) {
-      current.excused = exits;
+  public void setAllowedExit(AllowedExit exits) {
+    Incarnation current = incarnation;
+    if (current != null
+        && (exits.compareTo(current.expectedExit) > 0 || current.program.isRunning())) {
+      current.expectedExit = exits;
     }
-    allowed = exits;
+    allowedExit = exits;
   }
 
   @Override
@@ -240,19 +242,19 @@ final class NodeProcess implements ClusterNode {
   @Override
   public void join(List<String> members) throws IOException {
     if (!isRunning()) {
-      endClock(start);
-      use(starts.joining(members));
+      resetClock(start);
+      setStartConfig(startConfigs.forJoin(members));
       start();
     }
   }
 
   @Override
   public void install(boolean upgraded) throws IOException {
-    endClock(start);
-    use(starts.install(upgraded));
+    resetClock(start);
+    setStartConfig(startConfigs.install(upgraded));
   }
 
-  private void use(Start next) throws IOException {
+  private void setStartConfig(StartConfig next) throws IOException {
     start = next;
     if (next.clock() != null) {
       next.clock().set(clockState); // A clock fault may be active.
@@ -261,7 +263,7 @@ final class NodeProcess implements ClusterNode {
 
   @Override
   public void terminate() throws IOException {
-    Life current = life;
+    Incarnation current = incarnation;
     if (current != null) {
       current.requestExit();
       current.terminating = current.program.tree().terminate();
@@ -290,9 +292,9 @@ final class NodeProcess implements ClusterNode {
    * period.
    */
   @Override
-  public void end() throws IOException {
-    endClock(start);
-    Life current = life;
+  public void shutDown() throws IOException {
+    resetClock(start);
+    Incarnation current = incarnation;
     if (current == null) {
       return;
     }
@@ -303,7 +305,7 @@ final class NodeProcess implements ClusterNode {
       // It has just exited.
     }
     if (!ProcessTree.exitsWithin(current.program.launcher().onExit(), graceSeconds())
-        || !ProcessTree.haveEnded(current.terminating, graceSeconds())) {
+        || !ProcessTree.allExitWithin(current.terminating, graceSeconds())) {
       kill();
     }
   }
@@ -311,7 +313,7 @@ final class NodeProcess implements ClusterNode {
   /** Stops the node's processes with SIGSTOP and waits until all of their threads are stopped. */
   @Override
   public void pause() throws IOException {
-    Life current = life;
+    Incarnation current = incarnation;
     if (current == null || !current.program.isRunning()) {
       throw new IOException(name + " is not running");
     }
@@ -320,19 +322,19 @@ final class NodeProcess implements ClusterNode {
 
   @Override
   public void resume() throws IOException {
-    Life current = life;
+    Incarnation current = incarnation;
     if (current != null && current.program.isRunning()) {
       current.program.tree().resume();
     }
   }
 
   Optional<Long> pid() {
-    Life current = life;
+    Incarnation current = incarnation;
     return current == null ? Optional.empty() : current.program.pid();
   }
 
   private boolean isRunning() {
-    Life current = life;
+    Incarnation current = incarnation;
     return current != null && current.program.isRunning();
   }
 
@@ -343,7 +345,7 @@ final class NodeProcess implements ClusterNode {
 
   @Override
   public NodeCondition condition() throws IOException {
-    Life current = life;
+    Incarnation current = incarnation;
     if (current == null) {
       return NodeCondition.DOWN;
     }
@@ -355,12 +357,12 @@ final class NodeProcess implements ClusterNode {
 
   @Override
   public void setDisk(DiskState state) throws IOException {
-    disk.become(state, this::isRunning);
+    disk.setState(state, this::isRunning);
   }
 
   @Override
-  public DiskState tryDisk() throws IOException {
-    return disk.tryOut(isRunning());
+  public DiskState probeDisk() throws IOException {
+    return disk.probe(isRunning());
   }
 
   @Override
@@ -369,9 +371,9 @@ final class NodeProcess implements ClusterNode {
     clockState = state;
   }
 
-  private static void endClock(Start start) throws IOException {
+  private static void resetClock(StartConfig start) throws IOException {
     if (start.clock() != null) {
-      start.clock().set(ClockState.RIGHT);
+      start.clock().set(ClockState.NORMAL);
     }
   }
 

@@ -17,7 +17,7 @@ final class NodeProgram {
   /** A daemon is not our child, so its exit code cannot be observed. */
   static final int UNKNOWN_EXIT_CODE = -1;
 
-  private static final long POLL_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private enum State {
     FOREGROUND,
@@ -28,7 +28,7 @@ final class NodeProgram {
   private final Process process;
   private final ProcessMarker marker;
   private final int clientPort;
-  private volatile boolean listened;
+  private volatile boolean hasOpenedClientPort;
   private State state = State.FOREGROUND;
   private List<ProcessHandle> daemons = List.of();
   private int exitCode = UNKNOWN_EXIT_CODE;
@@ -53,7 +53,7 @@ final class NodeProgram {
     if (state == State.FOREGROUND && !process.isAlive()) {
       boolean detached =
           process.exitValue() == 0
-              && (!listened || ListeningPorts.contains(clientPort))
+              && (!hasOpenedClientPort || ListeningPorts.contains(clientPort))
               && hasDaemon();
       state = detached ? State.DAEMON : State.EXITED;
       exitCode = detached ? UNKNOWN_EXIT_CODE : process.exitValue();
@@ -75,7 +75,7 @@ final class NodeProgram {
 
   private boolean hasDaemon() {
     if (daemons.stream()
-        .anyMatch(daemon -> daemon.isAlive() && !ProcessTable.isGone(daemon.pid()))) {
+        .anyMatch(daemon -> daemon.isAlive() && !ProcessTable.hasExited(daemon.pid()))) {
       return true;
     }
     daemons = marker.processes();
@@ -87,12 +87,12 @@ final class NodeProgram {
 
   /** Blocks until the program has exited, and returns its exit code. */
   int awaitExit() throws InterruptedException {
-    while (!listened && !process.waitFor(POLL_EVERY_NANOS, TimeUnit.NANOSECONDS)) {
-      listened = ListeningPorts.contains(clientPort);
+    while (!hasOpenedClientPort && !process.waitFor(POLL_INTERVAL_NANOS, TimeUnit.NANOSECONDS)) {
+      hasOpenedClientPort = ListeningPorts.contains(clientPort);
     }
     process.waitFor();
     while (isRunning()) {
-      TimeUnit.NANOSECONDS.sleep(POLL_EVERY_NANOS);
+      TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL_NANOS);
     }
     synchronized (this) {
       return exitCode;

@@ -24,8 +24,8 @@ import java.util.random.RandomGenerator;
  */
 public final class Ports implements AutoCloseable {
 
-  private static final int FIRST = 10_000;
-  private static final int LAST = 32_000;
+  private static final int MIN_PORT = 10_000;
+  private static final int MAX_PORT = 32_000;
   private static final int MAX_TRIES = 2_000;
 
   /** The distance from a port to its reservation, which lies above the range that nodes use. */
@@ -40,14 +40,14 @@ public final class Ports implements AutoCloseable {
 
   public synchronized int next() throws IOException {
     for (int i = 0; i < MAX_TRIES; i++) {
-      int port = random.nextInt(FIRST, LAST);
+      int port = random.nextInt(MIN_PORT, MAX_PORT);
       if (reserve(port)) {
         return port;
       }
     }
     throw new IOException(
         "no free TCP port between %s and %s on 127.0.0.1 after %s attempts; stop programs that use ports in this range"
-            .formatted(FIRST, LAST, MAX_TRIES));
+            .formatted(MIN_PORT, MAX_PORT, MAX_TRIES));
   }
 
   /** Releases the reservations of all allocated ports. */

@@ -10,9 +10,9 @@ import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLayout.NodeCertificates;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.cluster.DirectLinks;
-import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.ThreadedCluster;
 import dev.faultline.harness.disk.ClusterDisks;
 import dev.faultline.harness.disk.NodeDisk;
@@ -39,7 +39,7 @@ public final class ProcessCluster {
   private static final String HOST = "127.0.0.1";
 
   /** Time allowed, after the grace period, for a process to be killed and exit. */
-  private static final Duration KILLED_WITHIN = Duration.ofSeconds(60);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(60);
 
   private ProcessCluster() {}
 
@@ -54,10 +54,11 @@ public final class ProcessCluster {
       throws IOException, EnvironmentException {
     Ports ports = new Ports(random);
     Map<String, InetSocketAddress> peers = addresses(layout.nodes(), ports);
-    Map<String, Map<String, Integer>> more =
-        FirstStart.morePorts(layout.system(), layout.nodes(), (port, node) -> ports.next());
+    Map<String, Map<String, Integer>> extraPorts =
+        NodeProvisioning.allocateExtraPorts(
+            layout.system(), layout.nodes(), (port, node) -> ports.next());
     Map<String, InetSocketAddress> clients = addresses(layout.nodes(), ports);
-    ClusterLinks links = links(layout, peers, more, clients);
+    ClusterLinks links = links(layout, peers, extraPorts, clients);
     ClusterDisks disks = new ClusterDisks(ledger);
     try {
       Map<String, InetSocketAddress> metrics = addresses(layout.nodes(), ports);
@@ -67,7 +68,7 @@ public final class ProcessCluster {
         InetSocketAddress client = Objects.requireNonNull(clients.get(node));
         NodeDisk disk = disks.add(layout, node);
         NodeAddresses addresses =
-            secured(
+            withCertificates(
                 layout,
                 new NodeAddresses(
                         node,
@@ -75,19 +76,19 @@ public final class ProcessCluster {
                         Objects.requireNonNull(peers.get(node)),
                         Objects.requireNonNull(metrics.get(node)),
                         client,
-                        links.dialledBy(node),
-                        links.socksOf(node),
-                        disk.place().toString(),
-                        links.clientsSeenBy(node, clients))
-                    .withMorePorts(more));
+                        links.peerAddressesFor(node),
+                        links.socksProxyOf(node),
+                        disk.dataDirectory().toString(),
+                        links.clientAddressesFor(node, clients))
+                    .withMorePorts(extraPorts));
         configured.put(node, addresses);
         processes.put(
             node,
             new NodeProcess(
                 node,
                 client.getPort(),
-                firstStart(layout, addresses),
-                new NodeStarts(layout, addresses),
+                prepareFirstStart(layout, addresses),
+                new NodeStartConfigs(layout, addresses),
                 disk,
                 layout.logDirectory().resolve(node).resolve("node.log"),
                 ledger,
@@ -100,7 +101,7 @@ public final class ProcessCluster {
           new ClusterInfrastructure(
               clients,
               metrics,
-              KILLED_WITHIN.plusSeconds(NodeProcess.graceSeconds()),
+              KILL_TIMEOUT.plusSeconds(NodeProcess.graceSeconds()),
               () -> {
                 tearDown(processes, disks, ledger);
                 ports.close();
@@ -115,53 +116,53 @@ public final class ProcessCluster {
     }
   }
 
-  private static NodeProcess.Start firstStart(ClusterLayout layout, NodeAddresses node)
+  private static NodeProcess.StartConfig prepareFirstStart(ClusterLayout layout, NodeAddresses node)
       throws IOException, EnvironmentException {
-    FirstStart.writeFiles(layout.system(), node, layout.options());
-    return start(layout, node);
+    NodeProvisioning.writeFiles(layout.system(), node, layout.options());
+    return startConfig(layout, node);
   }
 
-  private static NodeProcess.Start start(ClusterLayout layout, NodeAddresses node)
+  private static NodeProcess.StartConfig startConfig(ClusterLayout layout, NodeAddresses node)
       throws IOException, EnvironmentException {
     String output = layout.output(node.node()).directory().toAbsolutePath().toString();
     Launch launch =
-        layout.system().process(node, layout.options()).with(ProgramOutput.ofNode(output));
+        layout.system().process(node, layout.options()).with(ProgramOutput.nodeEnvironment(output));
 
     FakeTime clock =
         layout.system().systemOf(node.node()).timekeeping() == Timekeeping.LIBC
                 && FakeTime.isInstalled()
             ? FakeTime.of(launch, layout.dataDirectory().resolve(node.node() + ".clock"))
             : null;
-    return new NodeProcess.Start(
-        ParentDeath.endsWithParent(clock == null ? launch : clock.launch()), clock);
+    return new NodeProcess.StartConfig(
+        ParentDeathSignal.killWithParent(clock == null ? launch : clock.launch()), clock);
   }
 
   /** The later starts of one node. */
-  private static final class NodeStarts implements NodeProcess.Starts {
+  private static final class NodeStartConfigs implements NodeProcess.StartConfigFactory {
     private final ClusterLayout original;
     private final NodeAddresses node;
     private ClusterLayout installed;
 
-    NodeStarts(ClusterLayout original, NodeAddresses node) {
+    NodeStartConfigs(ClusterLayout original, NodeAddresses node) {
       this.original = original;
       this.node = node;
       this.installed = original;
     }
 
     @Override
-    public NodeProcess.Start joining(List<String> members) throws IOException {
+    public NodeProcess.StartConfig forJoin(List<String> members) throws IOException {
       try {
-        return firstStart(installed, node.joining(members));
+        return prepareFirstStart(installed, node.joining(members));
       } catch (EnvironmentException e) {
         throw new IOException(e.getMessage(), e);
       }
     }
 
     @Override
-    public NodeProcess.Start install(boolean upgraded) throws IOException {
+    public NodeProcess.StartConfig install(boolean upgraded) throws IOException {
       installed = upgraded ? original.upgraded().orElseThrow() : original;
       try {
-        return start(installed, node);
+        return startConfig(installed, node);
       } catch (EnvironmentException e) {
         throw new IOException(e.getMessage(), e);
       }
@@ -177,25 +178,26 @@ public final class ProcessCluster {
     return addresses;
   }
 
-  private static NodeAddresses secured(ClusterLayout layout, NodeAddresses node)
+  private static NodeAddresses withCertificates(ClusterLayout layout, NodeAddresses node)
       throws IOException {
     NodeCertificates certificates = layout.certificates().orElse(null);
     return certificates == null
         ? node
-        : certificates.handTo(node, certificates.of(node.node()).toAbsolutePath().toString());
+        : certificates.issueTo(
+            node, certificates.directoryOf(node.node()).toAbsolutePath().toString());
   }
 
   private static ClusterLinks links(
       ClusterLayout layout,
       Map<String, InetSocketAddress> peers,
-      Map<String, Map<String, Integer>> more,
+      Map<String, Map<String, Integer>> extraPorts,
       Map<String, InetSocketAddress> clients)
       throws IOException {
     return switch (layout.links()) {
       case PROXIES ->
           layout.roles(ClusterKind.PROCESS).named().isEmpty()
-              ? ProxiedLinks.create(layout.system(), peers, more, HOST, layout.linkSeed())
-              : RoleLinks.create(layout, peers, more, clients, HOST);
+              ? ProxiedLinks.create(layout.system(), peers, extraPorts, HOST, layout.linkSeed())
+              : RoleLinks.create(layout, peers, extraPorts, clients, HOST);
       case DIRECT -> new DirectLinks(layout.system(), peers);
       case PACKETS, SIMULATED ->
           throw new IllegalArgumentException(
@@ -206,10 +208,10 @@ public final class ProcessCluster {
   /** Kills the nodes that did not shut down gracefully, and unmounts the disks. */
   private static void tearDown(
       Map<String, NodeProcess> processes, ClusterDisks disks, RunLedger ledger) throws IOException {
-    try (Closer all = Closer.create()) {
-      processes.values().forEach(process -> all.register(process::kill));
+    try (Closer closer = Closer.create()) {
+      processes.values().forEach(process -> closer.register(process::kill));
     } catch (IOException e) {
-      ledger.keep();
+      ledger.retain();
       throw new IOException("some nodes could not be stopped", e);
     }
     disks.close();

@@ -52,7 +52,8 @@ record ProcessMarker(long value) {
    */
   List<String> mark(List<String> command) {
     Optional<Path> prlimit = PRLIMIT.onPath();
-    boolean maySet = limit("self").filter(own -> own.group(2).equals("unlimited")).isPresent();
+    boolean maySet =
+        readLockLimit("self").filter(current -> current.group(2).equals("unlimited")).isPresent();
     // A missing program is left for the caller to report.
     if (prlimit.isEmpty() || !maySet || new Program(command.getFirst(), "").onPath().isEmpty()) {
       return command;
@@ -65,13 +66,13 @@ record ProcessMarker(long value) {
 
   /** Returns the running processes that carry the marker. */
   List<ProcessHandle> processes() {
-    String wanted = Long.toString(value);
+    String expected = Long.toString(value);
     return ProcessHandle.allProcesses()
         .filter(process ->
-            limit(Long.toString(process.pid()))
-                .filter(limit -> limit.group(1).equals(wanted))
+            readLockLimit(Long.toString(process.pid()))
+                .filter(limit -> limit.group(1).equals(expected))
                 .isPresent())
-        .filter(process -> !ProcessTable.isGone(process.pid()))
+        .filter(process -> !ProcessTable.hasExited(process.pid()))
         .toList();
   }
 
@@ -79,13 +80,13 @@ record ProcessMarker(long value) {
    * Kills the marked processes, and those that they start meanwhile.
    *
    * @return the processes that were killed
-   * @throws IOException if one is still running after {@code seconds}
+   * @throws IOException if one is still running after {@code timeoutSeconds}
    */
-  List<ProcessHandle> killAll(long seconds) throws IOException {
+  List<ProcessHandle> killAll(long timeoutSeconds) throws IOException {
     List<ProcessHandle> killed = new ArrayList<>();
     for (List<ProcessHandle> found = processes(); !found.isEmpty(); found = processes()) {
       found.forEach(ProcessHandle::destroyForcibly);
-      if (!ProcessTree.haveEnded(found, seconds)) {
+      if (!ProcessTree.allExitWithin(found, timeoutSeconds)) {
         throw new IOException("processes " + processes() + " are still running after SIGKILL");
       }
       killed.addAll(found);
@@ -93,7 +94,7 @@ record ProcessMarker(long value) {
     return killed;
   }
 
-  private static Optional<Matcher> limit(String process) {
+  private static Optional<Matcher> readLockLimit(String process) {
     try {
       String limits =
           Files.readString(Path.of("/proc", process, "limits"), StandardCharsets.ISO_8859_1);

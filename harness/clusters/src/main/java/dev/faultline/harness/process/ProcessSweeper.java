@@ -14,20 +14,20 @@ public final class ProcessSweeper implements Sweeper {
 
   private static final String KIND = "process";
   private static final String MARKED = "marked";
-  private static final long GONE_WITHIN_SECONDS = 10;
+  private static final long KILL_TIMEOUT_SECONDS = 10;
 
   /**
    * Notes that {@code process} belongs to a run. Call it before anything else is done with the
    * process.
    */
-  static void note(RunLedger ledger, ProcessHandle process, String name) throws IOException {
-    String start = ProcessTable.start(process.pid()).orElse("0");
-    ledger.note(KIND, Long.toString(process.pid()), start, name);
+  static void register(RunLedger ledger, ProcessHandle process, String name) throws IOException {
+    String start = ProcessTable.startTime(process.pid()).orElse("0");
+    ledger.register(KIND, Long.toString(process.pid()), start, name);
   }
 
   /** Records that processes with {@code marker} belong to a run. Call it before any is started. */
-  static void note(RunLedger ledger, ProcessMarker marker, String name) throws IOException {
-    ledger.note(KIND, MARKED, Long.toString(marker.value()), name);
+  static void register(RunLedger ledger, ProcessMarker marker, String name) throws IOException {
+    ledger.register(KIND, MARKED, Long.toString(marker.value()), name);
   }
 
   @Override
@@ -47,7 +47,7 @@ public final class ProcessSweeper implements Sweeper {
     String name = fields.size() > 2 ? fields.get(2) : "";
     Set<ProcessHandle> killed =
         ProcessHandle.of(pid).map(process -> new ProcessTree(process).kill()).orElse(Set.of());
-    if (!ProcessTree.haveEnded(killed, GONE_WITHIN_SECONDS)) {
+    if (!ProcessTree.allExitWithin(killed, KILL_TIMEOUT_SECONDS)) {
       throw new IOException(
           "process %s (%s) from an earlier run is still running after SIGKILL; kill it manually"
               .formatted(pid, name));
@@ -61,7 +61,7 @@ public final class ProcessSweeper implements Sweeper {
       return List.of();
     }
     try {
-      return marker.get().killAll(GONE_WITHIN_SECONDS).stream()
+      return marker.get().killAll(KILL_TIMEOUT_SECONDS).stream()
           .map(process -> name + " (process " + process.pid() + ")")
           .toList();
     } catch (IOException e) {

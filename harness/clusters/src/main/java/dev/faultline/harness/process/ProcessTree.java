@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProcessTree {
 
-  private static final long STOPPED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long STOP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long POLL_INTERVAL_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
   private final ProcessHandle root;
@@ -40,13 +40,13 @@ public final class ProcessTree {
 
   void stop() throws IOException {
     Set<ProcessHandle> all = sendStop();
-    long giveUp = System.nanoTime() + STOPPED_WITHIN_NANOS;
+    long deadlineNanos = System.nanoTime() + STOP_TIMEOUT_NANOS;
     for (ProcessHandle process : all) {
       while (!ProcessTable.isStopped(process.pid())) {
-        if (isGone(process)) {
+        if (hasExited(process)) {
           break;
         }
-        if (System.nanoTime() - giveUp > 0) {
+        if (System.nanoTime() - deadlineNanos > 0) {
           throw new IOException("process " + process.pid() + " did not stop after SIGSTOP");
         }
         LockSupport.parkNanos(POLL_INTERVAL_NANOS);
@@ -79,14 +79,14 @@ public final class ProcessTree {
         signal.send(process.pid());
       }
     } catch (IOException e) {
-      if (!ProcessTable.isGone(process.pid())) {
+      if (!ProcessTable.hasExited(process.pid())) {
         throw e;
       }
     }
   }
 
-  private static boolean isGone(ProcessHandle process) {
-    return !process.isAlive() || ProcessTable.isGone(process.pid());
+  private static boolean hasExited(ProcessHandle process) {
+    return !process.isAlive() || ProcessTable.hasExited(process.pid());
   }
 
   /** Returns the live processes of the tree, starting with the root if it is one. */
@@ -129,18 +129,18 @@ public final class ProcessTree {
 
   /** Returns whether the tree has live processes, and every thread of each is stopped. */
   boolean isStopped() throws IOException {
-    if (!isGone(root) && !ProcessTable.isStopped(root.pid())) {
+    if (!hasExited(root) && !ProcessTable.isStopped(root.pid())) {
       return false;
     }
-    boolean any = false;
+    boolean anyStopped = false;
     for (ProcessHandle process : members()) {
       if (ProcessTable.isStopped(process.pid())) {
-        any = true;
-      } else if (!isGone(process)) {
+        anyStopped = true;
+      } else if (!hasExited(process)) {
         return false;
       }
     }
-    return any;
+    return anyStopped;
   }
 
   /** Sends SIGTERM to all processes, and returns them. */
@@ -172,11 +172,11 @@ public final class ProcessTree {
   /**
    * Waits up to {@code seconds} for all {@code processes} to exit, and returns whether they did.
    */
-  static boolean haveEnded(Iterable<ProcessHandle> processes, long seconds) {
-    long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+  static boolean allExitWithin(Iterable<ProcessHandle> processes, long seconds) {
+    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     for (ProcessHandle process : processes) {
-      while (!ProcessTable.isGone(process.pid())) {
-        if (System.nanoTime() - giveUp > 0) {
+      while (!ProcessTable.hasExited(process.pid())) {
+        if (System.nanoTime() - deadlineNanos > 0) {
           return false;
         }
         LockSupport.parkNanos(POLL_INTERVAL_NANOS);
@@ -197,9 +197,9 @@ public final class ProcessTree {
       ProcessTree tree = new ProcessTree(child.toHandle());
       tree.stop();
       tree.resume();
-      long giveUp = System.nanoTime() + STOPPED_WITHIN_NANOS;
+      long deadlineNanos = System.nanoTime() + STOP_TIMEOUT_NANOS;
       while (tree.isStopped()) {
-        if (System.nanoTime() - giveUp > 0) {
+        if (System.nanoTime() - deadlineNanos > 0) {
           throw new IOException("a stopped process did not resume after SIGCONT");
         }
         LockSupport.parkNanos(POLL_INTERVAL_NANOS);

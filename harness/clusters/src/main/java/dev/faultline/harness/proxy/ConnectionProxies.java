@@ -33,7 +33,7 @@ public final class ConnectionProxies implements AutoCloseable {
   private static final String PROBE_PORT = "probe";
 
   private final LinkProxies proxies;
-  private final Map<Link, InetSocketAddress> toProbes = new LinkedHashMap<>();
+  private final Map<Link, InetSocketAddress> probeProxies = new LinkedHashMap<>();
 
   private ConnectionProxies(LinkProxies proxies) {
     this.proxies = proxies;
@@ -56,7 +56,7 @@ public final class ConnectionProxies implements AutoCloseable {
       }
     }
     try {
-      started.toProbes.putAll(started.proxies.create(PROBE_PORT, upstreams, Map.of()));
+      started.probeProxies.putAll(started.proxies.create(PROBE_PORT, upstreams, Map.of()));
       return started;
     } catch (IOException e) {
       started.close();
@@ -84,7 +84,8 @@ public final class ConnectionProxies implements AutoCloseable {
 
   /** Measures the round-trip time over both directions of {@code link}, in nanoseconds. */
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
-    InetSocketAddress proxy = toProbes.get(toProbes.containsKey(link) ? link : link.reverse());
+    InetSocketAddress proxy =
+        probeProxies.get(probeProxies.containsKey(link) ? link : link.reverse());
     return proxy == null
         ? CompletableFuture.failedFuture(new IllegalArgumentException(link + " has no proxy"))
         : PROBE.probe(proxy, payloadBytes, PROBE_TIMEOUT);

@@ -34,7 +34,7 @@ final class LinkDriver {
   private static final Duration RESET_WINDOW = Duration.ofMillis(200);
 
   /** An API call that adds a toxic named {@code id}. */
-  private interface Addition {
+  private interface ToxicFactory {
     Toxic add(ToxicList toxics, String id, ToxicDirection direction) throws IOException;
   }
 
@@ -42,7 +42,7 @@ final class LinkDriver {
    * One direction of one proxy, and its current toxics. The other direction may belong to another
    * link, so toxic names, which must be unique within a proxy, include the direction.
    */
-  private record Stream(Proxy proxy, ToxicDirection direction, Map<String, Toxic> present) {}
+  private record Stream(Proxy proxy, ToxicDirection direction, Map<String, Toxic> activeToxics) {}
 
   private final Link link;
   private final SplittableRandom random;
@@ -50,13 +50,13 @@ final class LinkDriver {
   private final List<Stream> streams = new ArrayList<>();
 
   /** The link's current state; null if it is unknown because a request to the server failed. */
-  private @Nullable LinkState applied = LinkState.HEALTHY;
+  private @Nullable LinkState appliedState = LinkState.HEALTHY;
 
   /**
    * A generation counter per intermittent toxic. Incrementing it cancels the toxic's scheduled
    * toggles.
    */
-  private final Map<String, Integer> paces = new HashMap<>();
+  private final Map<String, Integer> generations = new HashMap<>();
 
   LinkDriver(Link link, SplittableRandom random, Executor workers) {
     this.link = link;
@@ -73,13 +73,13 @@ final class LinkDriver {
   }
 
   /** Returns whether {@link #apply} would have anything to change. */
-  synchronized boolean differs(LinkState wanted) {
-    return !wanted.equals(applied);
+  synchronized boolean differs(LinkState desired) {
+    return !desired.equals(appliedState);
   }
 
   /** Stops toggling the intermittent stalls and resets. Toxics that are currently set remain. */
   synchronized void stop() {
-    List.of("stall", "reset").forEach(what -> paces.merge(what, 1, Integer::sum));
+    List.of("stall", "reset").forEach(toxicName -> generations.merge(toxicName, 1, Integer::sum));
   }
 
   /**
@@ -89,8 +89,8 @@ final class LinkDriver {
    *     is then unknown, and the next call begins by removing all toxics
    */
   synchronized void apply(LinkState to) throws IOException {
-    LinkState from = applied == null ? clear() : applied;
-    applied = null;
+    LinkState from = appliedState == null ? clear() : appliedState;
+    appliedState = null;
     if (to.cut() != from.cut()) {
       replace(
           "cut", to.cut(), (toxics, id, toxicDirection) -> toxics.timeout(id, toxicDirection, 0));
@@ -127,7 +127,7 @@ final class LinkDriver {
     if (!to.resetEvery().equals(from.resetEvery())) {
       reset(to.resetEvery());
     }
-    applied = to;
+    appliedState = to;
   }
 
   /**
@@ -135,22 +135,22 @@ final class LinkDriver {
    * distributed with mean {@code stall * (1 - p) / p}.
    */
   private void stall(double probability, Duration stall) throws IOException {
-    double meanCalmNanos = stall.toNanos() * (1 - probability) / probability;
-    alternate(
+    double meanOffNanos = stall.toNanos() * (1 - probability) / probability;
+    startToggling(
         "stall",
         probability > 0 ? stall.toNanos() : 0,
-        () -> Math.round(-Math.log(1 - random.nextDouble()) * meanCalmNanos),
+        () -> Math.round(-Math.log(1 - random.nextDouble()) * meanOffNanos),
         (toxics, id, direction) -> toxics.latency(id, direction, stall.toMillis()));
   }
 
   /**
    * Resets connections that carry data during a short window, which recurs with the period {@code
-   * every}, plus or minus 25%.
+   * period}, plus or minus 25%.
    */
-  private void reset(Duration every) throws IOException {
-    long nanos = every.toNanos();
+  private void reset(Duration period) throws IOException {
+    long nanos = period.toNanos();
     long window = Math.min(RESET_WINDOW.toNanos(), nanos / 2);
-    alternate(
+    startToggling(
         "reset",
         window,
         () -> nanos * 3 / 4 + random.nextLong(Math.max(1, nanos / 2)) - window,
@@ -162,48 +162,58 @@ final class LinkDriver {
    * onNanos} is 0, only removes the earlier one. The toxic starts switched on, so that even a short
    * fault is observable.
    */
-  private void alternate(String what, long onNanos, LongSupplier calmNanos, Addition toxic)
+  private void startToggling(
+      String toxicName, long onNanos, LongSupplier offNanos, ToxicFactory toxic)
       throws IOException {
-    int pace = paces.merge(what, 1, Integer::sum);
-    replace(what, onNanos > 0, toxic);
+    int generation = generations.merge(toxicName, 1, Integer::sum);
+    replace(toxicName, onNanos > 0, toxic);
     if (onNanos > 0) {
-      after(onNanos, () -> turn(what, pace, false, onNanos, calmNanos, toxic));
+      schedule(onNanos, () -> toggle(toxicName, generation, false, onNanos, offNanos, toxic));
     }
   }
 
-  private void after(long nanos, Runnable task) {
+  private void schedule(long nanos, Runnable task) {
     CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, workers).execute(task);
   }
 
-  private synchronized void turn(
-      String what, int pace, boolean on, long onNanos, LongSupplier calmNanos, Addition toxic) {
-    if (paces.getOrDefault(what, 0) != pace) {
+  private synchronized void toggle(
+      String toxicName,
+      int generation,
+      boolean on,
+      long onNanos,
+      LongSupplier offNanos,
+      ToxicFactory toxic) {
+    if (generations.getOrDefault(toxicName, 0) != generation) {
       return;
     }
     try {
-      replace(what, on, toxic);
+      replace(toxicName, on, toxic);
     } catch (IOException e) {
-      applied = null;
-      LOG.warn("{}: {} not switched {}: {}", link, what, on ? "on" : "off", e.getMessage());
+      appliedState = null;
+      LOG.warn("{}: {} not switched {}: {}", link, toxicName, on ? "on" : "off", e.getMessage());
     }
-    after(
-        on ? onNanos : calmNanos.getAsLong(),
-        () -> turn(what, pace, !on, onNanos, calmNanos, toxic));
+    schedule(
+        on ? onNanos : offNanos.getAsLong(),
+        () -> toggle(toxicName, generation, !on, onNanos, offNanos, toxic));
   }
 
-  /** Removes the toxic for {@code what}, if any, and adds a new one if {@code wanted}. */
-  private void replace(String what, boolean wanted, Addition addition) throws IOException {
+  /** Removes the toxic for {@code toxicName}, if any, and adds a new one if {@code enabled}. */
+  private void replace(String toxicName, boolean enabled, ToxicFactory factory) throws IOException {
     IOException failure = null;
     for (Stream stream : streams) {
       try {
-        Toxic old = stream.present().get(what);
+        Toxic old = stream.activeToxics().get(toxicName);
         if (old != null) {
           old.remove();
-          stream.present().remove(what); // Only on success, so that a failed removal is retried.
+          stream
+              .activeToxics()
+              .remove(toxicName); // Only on success, so that a failed removal is retried.
         }
-        if (wanted) {
-          String id = what + "-" + stream.direction().name().toLowerCase(Locale.ROOT);
-          stream.present().put(what, addition.add(stream.proxy().toxics(), id, stream.direction()));
+        if (enabled) {
+          String id = toxicName + "-" + stream.direction().name().toLowerCase(Locale.ROOT);
+          stream
+              .activeToxics()
+              .put(toxicName, factory.add(stream.proxy().toxics(), id, stream.direction()));
         }
       } catch (IOException e) {
         failure = e; // Still try the other streams.
@@ -226,7 +236,7 @@ final class LinkDriver {
           toxic.remove();
         }
       }
-      stream.present().clear();
+      stream.activeToxics().clear();
     }
     return LinkState.HEALTHY;
   }

@@ -50,7 +50,8 @@ public final class LinkProxies implements AutoCloseable {
   /** The name of each link's proxy, by port name. */
   private final Map<String, Map<Link, String>> proxyNames = new LinkedHashMap<>();
 
-  private CompletableFuture<?> last = CompletableFuture.completedFuture(0L); // Guarded by this.
+  private CompletableFuture<?> lastUpdate =
+      CompletableFuture.completedFuture(0L); // Guarded by this.
   private volatile boolean closed;
 
   /**
@@ -76,22 +77,26 @@ public final class LinkProxies implements AutoCloseable {
    * Creates a proxy for each link. Call it once for each peer port.
    *
    * @param name the port's name; empty for the primary port
-   * @param listening each proxy's listen address; links without an entry get an ephemeral port
+   * @param listenAddresses each proxy's listen address; links without an entry get an ephemeral
+   *     port
    * @return for each link, the address to which its sender must connect
    * @throws IOException if a proxy cannot be created, for example because its name is taken
    */
   public Map<Link, InetSocketAddress> create(
-      String name, Map<Link, InetSocketAddress> upstreams, Map<Link, InetSocketAddress> listening)
+      String name,
+      Map<Link, InetSocketAddress> upstreams,
+      Map<Link, InetSocketAddress> listenAddresses)
       throws IOException {
-    Map<Link, InetSocketAddress> dialled = new LinkedHashMap<>();
+    Map<Link, InetSocketAddress> proxyAddresses = new LinkedHashMap<>();
     for (Map.Entry<Link, InetSocketAddress> upstream : upstreams.entrySet()) {
       Link link = upstream.getKey();
-      InetSocketAddress at = listening.getOrDefault(link, new InetSocketAddress(host, 0));
+      InetSocketAddress listenAddress =
+          listenAddresses.getOrDefault(link, new InetSocketAddress(host, 0));
       Proxy proxy =
           client.createProxy(
               link.from() + "-to-" + link.to() + (name.isEmpty() ? "" : "-" + name),
-              text(at),
-              text(upstream.getValue()));
+              formatAddress(listenAddress),
+              formatAddress(upstream.getValue()));
       proxyNames.computeIfAbsent(name, unused -> new LinkedHashMap<>()).put(link, proxy.getName());
       driver(link).add(proxy, ToxicDirection.UPSTREAM);
       if (twoWay) {
@@ -99,9 +104,9 @@ public final class LinkProxies implements AutoCloseable {
       }
       String listen = proxy.getListen();
       int port = Integer.parseInt(listen.substring(listen.lastIndexOf(':') + 1));
-      dialled.put(link, new InetSocketAddress(at.getAddress(), port));
+      proxyAddresses.put(link, new InetSocketAddress(listenAddress.getAddress(), port));
     }
-    return dialled;
+    return proxyAddresses;
   }
 
   /** Returns the names of the ports that have proxies. */
@@ -116,7 +121,7 @@ public final class LinkProxies implements AutoCloseable {
         .forEach((link, proxy) -> server.intercept(proxy, reset -> calls.connection(link, reset)));
   }
 
-  static String text(InetSocketAddress address) {
+  static String formatAddress(InetSocketAddress address) {
     return InetAddresses.toUriString(address.getAddress()) + ":" + address.getPort();
   }
 
@@ -132,8 +137,8 @@ public final class LinkProxies implements AutoCloseable {
    *     be changed, the stage fails after all links have been tried
    */
   public synchronized CompletionStage<Long> shape(Map<Link, LinkState> states) {
-    Map<Link, LinkState> wanted = new LinkedHashMap<>(states);
-    for (Link link : wanted.keySet()) {
+    Map<Link, LinkState> desired = new LinkedHashMap<>(states);
+    for (Link link : desired.keySet()) {
       if (!drivers.containsKey(link)) {
         return CompletableFuture.failedFuture(
             new IllegalArgumentException("link " + link + " has no proxy"));
@@ -142,19 +147,19 @@ public final class LinkProxies implements AutoCloseable {
     if (closed) {
       return CompletableFuture.failedFuture(new IOException("the link proxies are closed"));
     }
-    CompletableFuture<Long> shaped =
-        last.handle((unused, unused2) -> wanted).thenApplyAsync(this::shapeNow, workers);
-    last = shaped;
-    return shaped.minimalCompletionStage();
+    CompletableFuture<Long> update =
+        lastUpdate.handle((unused, unused2) -> desired).thenApplyAsync(this::applyStates, workers);
+    lastUpdate = update;
+    return update.minimalCompletionStage();
   }
 
-  private long shapeNow(Map<Link, LinkState> wanted) {
+  private long applyStates(Map<Link, LinkState> desired) {
     List<CompletableFuture<Long>> changes =
         drivers.entrySet().stream()
-            .filter(link -> link.getValue().differs(state(wanted, link.getKey())))
+            .filter(link -> link.getValue().differs(state(desired, link.getKey())))
             .map(link ->
                 CompletableFuture.supplyAsync(
-                    () -> change(link.getValue(), state(wanted, link.getKey())), workers))
+                    () -> change(link.getValue(), state(desired, link.getKey())), workers))
             .toList();
     CompletableFuture.allOf(changes.toArray(CompletableFuture<?>[]::new)).join();
     LongSummaryStatistics times =

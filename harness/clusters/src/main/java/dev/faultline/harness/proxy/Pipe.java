@@ -45,28 +45,31 @@ final class Pipe extends ChannelInboundHandlerAdapter {
   static final Object TOXICS_CHANGED = new Object();
 
   /** A user event that holds back the data that arrives next. */
-  record Hold(long nanos) {}
+  record DelayEvent(long nanos) {}
 
   /** The maximum number of queued chunks while there is latency; the same as in Toxiproxy. */
-  private static final int LATENCY_CHUNKS = 1024;
+  private static final int MAX_DELAYED_CHUNKS = 1024;
 
   private static final int BACKLOG = 511;
-  private static final int CONNECT_WITHIN_MILLIS = 10_000;
+  private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
   private static final double FOREVER_NANOS = 1L << 60;
 
   /** The maximum lateness of an event loop timer that is compensated for when pacing data. */
-  private static final long TIMER_NANOS = 1_000_000;
+  private static final long MAX_TIMER_LAG_NANOS = 1_000_000;
 
-  /** The data from one read. Its jitter is scaled by {@code luck}, a random factor from -1 to 1. */
-  private record Chunk(ByteBuf data, long arrivedNanos, double luck) {}
+  /**
+   * The data from one read. Its jitter is scaled by {@code jitterFactor}, a random factor from -1
+   * to 1.
+   */
+  private record Chunk(ByteBuf data, long arrivedNanos, double jitterFactor) {}
 
   private final SocketChannel source;
   private final SocketChannel destination;
   private final Supplier<ProxyState> proxy;
-  private final ProxyState whenAccepted;
+  private final ProxyState stateAtAccept;
   private final Function<ProxyState, Toxic.Effect> direction;
   private final SplittableRandom random;
-  private final Queue<Chunk> waiting = new ArrayDeque<>();
+  private final Queue<Chunk> queue = new ArrayDeque<>();
   private Toxic.Effect effect = Toxic.Effect.NONE;
   private @Nullable Future<?> timer;
 
@@ -74,42 +77,42 @@ final class Pipe extends ChannelInboundHandlerAdapter {
   private int pieceBytes;
 
   /** The earliest time at which the next piece may start. */
-  private long freeNanos = Long.MIN_VALUE;
+  private long nextSendNanos = Long.MIN_VALUE;
 
-  private boolean sourceEnded;
-  private boolean sourceBroke;
-  private boolean ended;
+  private boolean sourceAtEof;
+  private boolean sourceWasReset;
+  private boolean closeForwarded;
 
   /** The pipe for the opposite direction. */
-  private @Nullable Pipe back;
+  private @Nullable Pipe reverse;
 
   private Pipe(
       SocketChannel source,
       SocketChannel destination,
       Supplier<ProxyState> proxy,
-      ProxyState whenAccepted,
+      ProxyState stateAtAccept,
       Function<ProxyState, Toxic.Effect> direction,
       SplittableRandom random) {
     this.source = source;
     this.destination = destination;
     this.proxy = proxy;
-    this.whenAccepted = whenAccepted;
+    this.stateAtAccept = stateAtAccept;
     this.direction = direction;
     this.random = random;
   }
 
   /**
-   * Listens on {@code address}, and passes each accepted connection to {@code clients} on its event
-   * loop.
+   * Listens on {@code address}, and passes each accepted connection to {@code onAccept} on its
+   * event loop.
    *
-   * @param open tracks the listening and accepted channels until they are closed
+   * @param openChannels tracks the listening and accepted channels until they are closed
    * @throws IOException if the address cannot be bound
    */
   static Channel listen(
       EventLoopGroup loops,
       InetSocketAddress address,
-      ChannelGroup open,
-      Consumer<SocketChannel> clients)
+      ChannelGroup openChannels,
+      Consumer<SocketChannel> onAccept)
       throws IOException {
     ChannelFuture bound =
         new ServerBootstrap()
@@ -123,8 +126,8 @@ final class Pipe extends ChannelInboundHandlerAdapter {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel client) {
-                    open.add(client);
-                    clients.accept(client);
+                    openChannels.add(client);
+                    onAccept.accept(client);
                   }
                 })
             .bind(address)
@@ -132,7 +135,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     if (!bound.isSuccess()) {
       throw new IOException(bound.cause().getMessage(), bound.cause());
     }
-    open.add(bound.channel());
+    openChannels.add(bound.channel());
     return bound.channel();
   }
 
@@ -140,7 +143,8 @@ final class Pipe extends ChannelInboundHandlerAdapter {
    * Opens a connection to {@code server} for {@code client}, whose reading is suspended in the
    * meantime.
    */
-  static ChannelFuture dial(SocketChannel client, InetSocketAddress server, ChannelGroup open) {
+  static ChannelFuture dial(
+      SocketChannel client, InetSocketAddress server, ChannelGroup openChannels) {
     client.config().setAutoRead(false);
     return new Bootstrap()
         .group(client.eventLoop())
@@ -148,12 +152,12 @@ final class Pipe extends ChannelInboundHandlerAdapter {
         .option(ChannelOption.AUTO_READ, false)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_WITHIN_MILLIS)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
         .handler(
             new ChannelInitializer<SocketChannel>() {
               @Override
               protected void initChannel(SocketChannel channel) {
-                open.add(channel);
+                openChannels.add(channel);
               }
             })
         .connect(server);
@@ -162,26 +166,26 @@ final class Pipe extends ChannelInboundHandlerAdapter {
   /**
    * Starts forwarding in both directions.
    *
-   * @param whenAccepted the state of the proxy when it accepted {@code client}
+   * @param stateAtAccept the state of the proxy when it accepted {@code client}
    */
-  static void join(
+  static void startForwarding(
       SocketChannel client,
       SocketChannel server,
       Supplier<ProxyState> proxy,
-      ProxyState whenAccepted,
+      ProxyState stateAtAccept,
       SplittableRandom random) {
-    Pipe there = new Pipe(client, server, proxy, whenAccepted, ProxyState::up, random.split());
-    Pipe back = new Pipe(server, client, proxy, whenAccepted, ProxyState::down, random.split());
-    there.back = back;
-    back.back = there;
-    client.pipeline().addLast(there);
-    server.pipeline().addLast(back);
+    Pipe toServer = new Pipe(client, server, proxy, stateAtAccept, ProxyState::up, random.split());
+    Pipe reverse = new Pipe(server, client, proxy, stateAtAccept, ProxyState::down, random.split());
+    toServer.reverse = reverse;
+    reverse.reverse = toServer;
+    client.pipeline().addLast(toServer);
+    server.pipeline().addLast(reverse);
     client.config().setAutoRead(true);
     server.config().setAutoRead(true);
     if (!client.isOpen()) {
       server.close(); // The client disconnected in the meantime.
     }
-    there.passOn(); // A cut may have ended while the server was being dialled.
+    toServer.forward(); // A cut may have ended while the server was being dialled.
   }
 
   /** Closes a connection so that the kernel sends RST instead of FIN, and drops what is unsent. */
@@ -198,34 +202,34 @@ final class Pipe extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object data) {
-    waiting.add(new Chunk((ByteBuf) data, System.nanoTime(), random.nextDouble(-1, 1)));
-    passOn();
+    queue.add(new Chunk((ByteBuf) data, System.nanoTime(), random.nextDouble(-1, 1)));
+    forward();
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event == ChannelInputShutdownEvent.INSTANCE) {
-      sourceEnded = true;
-    } else if (event instanceof Hold(long nanos)) {
-      freeNanos = Math.max(freeNanos, System.nanoTime() + nanos);
+      sourceAtEof = true;
+    } else if (event instanceof DelayEvent(long nanos)) {
+      nextSendNanos = Math.max(nextSendNanos, System.nanoTime() + nanos);
     }
-    passOn();
-    if (back != null && !destination.isOpen()) {
-      back.passOn(); // Its closed source no longer receives toxic changes.
+    forward();
+    if (reverse != null && !destination.isOpen()) {
+      reverse.forward(); // Its closed source no longer receives toxic changes.
     }
   }
 
   /** Resumes the opposite direction, which may have been waiting for buffer space. */
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
-    if (back != null && source.isWritable()) {
-      back.passOn();
+    if (reverse != null && source.isWritable()) {
+      reverse.forward();
     }
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    sourceBroke = true;
+    sourceWasReset = true;
     source.close();
   }
 
@@ -235,30 +239,30 @@ final class Pipe extends ChannelInboundHandlerAdapter {
    */
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    sourceBroke |= !sourceEnded;
-    sourceEnded = true;
-    passOn();
-    if (back != null) {
-      back.passOn();
+    sourceWasReset |= !sourceAtEof;
+    sourceAtEof = true;
+    forward();
+    if (reverse != null) {
+      reverse.forward();
     }
   }
 
   /** Writes the queued pieces that the current toxics allow, and schedules itself for the rest. */
-  private void passOn() {
+  private void forward() {
     ProxyState state = proxy.get();
-    if (state.cutEndedSince(whenAccepted)) {
-      drop();
+    if (state.cutEndedSince(stateAtAccept)) {
+      discardQueued();
       reset(source);
       reset(destination);
       return;
     }
-    Toxic.Effect now = direction.apply(state);
-    if (!now.equals(effect)) {
-      effect = now;
+    Toxic.Effect currentEffect = direction.apply(state);
+    if (!currentEffect.equals(effect)) {
+      effect = currentEffect;
       pieceBytes = 0;
     }
     if (!destination.isOpen()) {
-      drop();
+      discardQueued();
       return;
     }
     if (timer != null) {
@@ -266,33 +270,36 @@ final class Pipe extends ChannelInboundHandlerAdapter {
       timer = null;
     }
     if (effect.cut()) {
-      drop();
-    } else if (effect.reset() && !waiting.isEmpty()) {
+      discardQueued();
+    } else if (effect.reset() && !queue.isEmpty()) {
       reset(destination);
       reset(source);
       return;
     }
-    while (!waiting.isEmpty() && destination.isWritable()) {
-      long waitNanos = nanosUntilNext(waiting.element());
+    while (!queue.isEmpty() && destination.isWritable()) {
+      long waitNanos = nanosUntilNext(queue.element());
       if (waitNanos > 0) {
-        timer = source.eventLoop().schedule(this::passOn, waitNanos, TimeUnit.NANOSECONDS);
+        timer = source.eventLoop().schedule(this::forward, waitNanos, TimeUnit.NANOSECONDS);
         break;
       }
-      ByteBuf data = waiting.element().data();
+      ByteBuf data = queue.element().data();
       destination.write(data.readRetainedSlice(pieceBytes));
       pieceBytes = 0;
-      freeNanos = System.nanoTime() + Math.max(waitNanos, -TIMER_NANOS) + effect.pauseNanos();
+      nextSendNanos =
+          System.nanoTime() + Math.max(waitNanos, -MAX_TIMER_LAG_NANOS) + effect.pauseNanos();
       if (!data.isReadable()) {
-        waiting.remove();
+        queue.remove();
         data.release();
       }
       destination.flush(); // Flush each piece. This may re-enter, so all state is updated first.
     }
-    source.config().setAutoRead(waiting.size() < (effect.latencyNanos() > 0 ? LATENCY_CHUNKS : 1));
-    if (sourceEnded && waiting.isEmpty() && !state.isCut()) {
-      if (!ended) {
-        ended = true;
-        destination.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(unused -> end());
+    source
+        .config()
+        .setAutoRead(queue.size() < (effect.latencyNanos() > 0 ? MAX_DELAYED_CHUNKS : 1));
+    if (sourceAtEof && queue.isEmpty() && !state.isCut()) {
+      if (!closeForwarded) {
+        closeForwarded = true;
+        destination.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(unused -> forwardClose());
       } else if (!source.isOpen()) {
         reset(destination);
       }
@@ -301,16 +308,16 @@ final class Pipe extends ChannelInboundHandlerAdapter {
 
   private long nanosUntilNext(Chunk chunk) {
     if (pieceBytes == 0) {
-      pieceBytes = effect.nextPiece(chunk.data().readableBytes(), random);
+      pieceBytes = effect.nextPieceBytes(chunk.data().readableBytes(), random);
     }
-    long delay = effect.latencyNanos() + (long) (chunk.luck() * effect.jitterNanos());
-    long begin = Math.max(chunk.arrivedNanos() + Math.max(0, delay), freeNanos);
-    double taken = Math.min(pieceBytes * effect.nanosPerByte(), FOREVER_NANOS);
-    return begin + (long) taken - System.nanoTime();
+    long delay = effect.latencyNanos() + (long) (chunk.jitterFactor() * effect.jitterNanos());
+    long startNanos = Math.max(chunk.arrivedNanos() + Math.max(0, delay), nextSendNanos);
+    double transmitNanos = Math.min(pieceBytes * effect.nanosPerByte(), FOREVER_NANOS);
+    return startNanos + (long) transmitNanos - System.nanoTime();
   }
 
-  private void end() {
-    if (sourceBroke) {
+  private void forwardClose() {
+    if (sourceWasReset) {
       reset(source);
       reset(destination);
       return;
@@ -322,8 +329,8 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void drop() {
-    waiting.forEach(chunk -> chunk.data().release());
-    waiting.clear();
+  private void discardQueued() {
+    queue.forEach(chunk -> chunk.data().release());
+    queue.clear();
   }
 }

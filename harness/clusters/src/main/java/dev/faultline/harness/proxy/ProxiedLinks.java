@@ -41,7 +41,7 @@ public final class ProxiedLinks implements ClusterLinks {
    * 3.5.5 do, and exit if that fails. Nor would loopback addresses, for which Go's HTTP transport
    * bypasses the proxy.
    */
-  private static final String VIRTUAL_HOSTS = "233.252.0.";
+  private static final String VIRTUAL_HOST_PREFIX = "233.252.0.";
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -49,7 +49,7 @@ public final class ProxiedLinks implements ClusterLinks {
   private final PeerRouting routing;
   private final List<Port> ports;
   private final LinkProxies proxies;
-  private final Map<String, SocksFront> fronts = new LinkedHashMap<>();
+  private final Map<String, NodeSocksProxy> socksProxies = new LinkedHashMap<>();
   private volatile CallInjector calls = new CallInjector();
 
   private ProxiedLinks(SystemUnderTest system, List<Port> ports, LinkProxies proxies) {
@@ -71,7 +71,7 @@ public final class ProxiedLinks implements ClusterLinks {
      * Returns the address at which {@code from} must connect to {@code to}. A node connects to
      * itself without a proxy.
      */
-    InetSocketAddress dialled(String from, String to) {
+    InetSocketAddress connectAddress(String from, String to) {
       InetSocketAddress address = from.equals(to) ? nodes.get(to) : proxies.get(new Link(from, to));
       if (address == null) {
         throw new IllegalArgumentException("there is no link from " + from + " to " + to);
@@ -85,14 +85,14 @@ public final class ProxiedLinks implements ClusterLinks {
    *
    * @param system determines how nodes address their peers
    * @param peers each node's peer address, as seen from the harness
-   * @param morePorts the numbers of additional peer ports, by port name and then by node name
+   * @param extraPorts the numbers of additional peer ports, by port name and then by node name
    * @param host the local address on which all proxies listen; the nodes must be able to reach it
    * @param seed the seed for the timing of stalls and resets
    */
   public static ProxiedLinks create(
       SystemUnderTest system,
       Map<String, InetSocketAddress> peers,
-      Map<String, Map<String, Integer>> morePorts,
+      Map<String, Map<String, Integer>> extraPorts,
       String host,
       long seed)
       throws IOException {
@@ -105,14 +105,15 @@ public final class ProxiedLinks implements ClusterLinks {
         new LinkProxies(ToxiproxyServer.start(seed), host, routing.isTwoWay(), seed);
     try {
       List<Port> ports = new ArrayList<>(List.of(port(proxies, routing, "", peers)));
-      for (Map.Entry<String, Map<String, Integer>> more : morePorts.entrySet()) {
+      for (Map.Entry<String, Map<String, Integer>> extraPort : extraPorts.entrySet()) {
         Map<String, InetSocketAddress> nodes = new LinkedHashMap<>();
-        more.getValue()
+        extraPort
+            .getValue()
             .forEach((node, number) -> nodes.put(node, new InetSocketAddress(host(peers), number)));
-        ports.add(port(proxies, routing, more.getKey(), nodes));
+        ports.add(port(proxies, routing, extraPort.getKey(), nodes));
       }
       ProxiedLinks links = new ProxiedLinks(system, ports, proxies);
-      links.openFronts(host);
+      links.startSocksProxies(host);
       return links;
     } catch (IOException e) {
       proxies.close();
@@ -130,7 +131,7 @@ public final class ProxiedLinks implements ClusterLinks {
       throws IOException {
     List<String> names = List.copyOf(nodes.keySet());
     Map<Link, InetSocketAddress> upstreams = new LinkedHashMap<>();
-    Map<Link, InetSocketAddress> listening = new LinkedHashMap<>();
+    Map<Link, InetSocketAddress> listenAddresses = new LinkedHashMap<>();
     for (String from : names) {
       nodes.forEach((to, address) -> {
         if (!from.equals(to)) {
@@ -140,26 +141,26 @@ public final class ProxiedLinks implements ClusterLinks {
           // A host name maps only to an address, so the proxy must use the same port as the node
           // behind it.
           InetAddress host = InetAddresses.forString(PeerNames.address(names, from, to));
-          listening.put(new Link(from, to), new InetSocketAddress(host, address.getPort()));
+          listenAddresses.put(new Link(from, to), new InetSocketAddress(host, address.getPort()));
         }
       });
     }
-    return new Port(new LinkedHashMap<>(nodes), proxies.create(name, upstreams, listening));
+    return new Port(new LinkedHashMap<>(nodes), proxies.create(name, upstreams, listenAddresses));
   }
 
-  private void openFronts(String host) throws IOException {
+  private void startSocksProxies(String host) throws IOException {
     if (!routing.usesSocksProxy()) {
       return;
     }
     try {
       for (String node : peers().keySet()) {
-        fronts.put(
+        socksProxies.put(
             node,
-            new SocksFront(
+            new NodeSocksProxy(
                 new InetSocketAddress(host, 0), destination -> route(node, destination)));
       }
     } catch (IOException e) {
-      fronts.values().forEach(SocksFront::close);
+      socksProxies.values().forEach(NodeSocksProxy::close);
       throw e;
     }
   }
@@ -177,13 +178,13 @@ public final class ProxiedLinks implements ClusterLinks {
       return peers().keySet().stream()
           .filter(node -> destination.getHostString().equals(virtualHost(node)))
           .findFirst()
-          .map(to -> ports.getFirst().dialled(from, to));
+          .map(to -> ports.getFirst().connectAddress(from, to));
     }
     return ports.stream()
         .flatMap(port ->
             port.nodes().entrySet().stream()
                 .filter(node -> node.getValue().getPort() == destination.getPort())
-                .map(node -> port.dialled(from, node.getKey())))
+                .map(node -> port.connectAddress(from, node.getKey())))
         .findFirst()
         .or(() -> passThrough(destination));
   }
@@ -199,34 +200,34 @@ public final class ProxiedLinks implements ClusterLinks {
   }
 
   private String virtualHost(String node) {
-    return VIRTUAL_HOSTS + (List.copyOf(peers().keySet()).indexOf(node) + 1);
+    return VIRTUAL_HOST_PREFIX + (List.copyOf(peers().keySet()).indexOf(node) + 1);
   }
 
   @Override
-  public Map<String, InetSocketAddress> dialledBy(String node) {
-    Map<String, InetSocketAddress> dialled = new LinkedHashMap<>();
+  public Map<String, InetSocketAddress> peerAddressesFor(String node) {
+    Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
     peers()
         .forEach((peer, address) ->
-            dialled.put(
+            addresses.put(
                 peer,
                 switch (routing) {
                   case SOCKS ->
                       InetSocketAddress.createUnresolved(virtualHost(peer), address.getPort());
                   case NAMES -> InetSocketAddress.createUnresolved(peer, address.getPort());
                   case JAVA, DIRECT -> address;
-                  case ADDRESSES -> ports.getFirst().dialled(node, peer);
+                  case ADDRESSES -> ports.getFirst().connectAddress(node, peer);
                 }));
-    return dialled;
+    return addresses;
   }
 
   @Override
-  public Optional<InetSocketAddress> socksOf(String node) {
-    return Optional.ofNullable(fronts.get(node)).map(SocksFront::address);
+  public Optional<InetSocketAddress> socksProxyOf(String node) {
+    return Optional.ofNullable(socksProxies.get(node)).map(NodeSocksProxy::address);
   }
 
   @Override
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
-    InetSocketAddress proxy = ports.getFirst().dialled(link.from(), link.to());
+    InetSocketAddress proxy = ports.getFirst().connectAddress(link.from(), link.to());
     Runnable resume = calls.suspend(link);
     return system
         .probePeer(proxy, payloadBytes, PROBE_TIMEOUT)
@@ -255,7 +256,7 @@ public final class ProxiedLinks implements ClusterLinks {
 
   @Override
   public void close() {
-    fronts.values().forEach(SocksFront::close);
+    socksProxies.values().forEach(NodeSocksProxy::close);
     proxies.close();
   }
 }

@@ -30,27 +30,27 @@ import java.util.concurrent.CompletionStage;
 public final class RoleLinks implements ClusterLinks {
 
   private final Roles roles;
-  private final Map<String, ClusterLinks> withinRoles = new LinkedHashMap<>();
-  private final ConnectionProxies between;
-  private final Map<Link, InetSocketAddress> toClientPorts = new LinkedHashMap<>();
+  private final Map<String, ClusterLinks> linksByRole = new LinkedHashMap<>();
+  private final ConnectionProxies crossRoleProxies;
+  private final Map<Link, InetSocketAddress> clientPortProxies = new LinkedHashMap<>();
 
   private RoleLinks(Roles roles, String host, long seed) throws IOException {
     this.roles = roles;
-    this.between = ConnectionProxies.start(linksBetweenRoles(), host, seed);
+    this.crossRoleProxies = ConnectionProxies.start(linksBetweenRoles(), host, seed);
   }
 
   /**
    * Starts the proxies.
    *
    * @param peers each node's peer address
-   * @param morePorts the numbers of additional peer ports, by port name and then by node name
+   * @param extraPorts the numbers of additional peer ports, by port name and then by node name
    * @param clients each node's client address
    * @param host the local address on which all proxies listen
    */
   public static RoleLinks create(
       ClusterLayout layout,
       Map<String, InetSocketAddress> peers,
-      Map<String, Map<String, Integer>> morePorts,
+      Map<String, Map<String, Integer>> extraPorts,
       Map<String, InetSocketAddress> clients,
       String host)
       throws IOException {
@@ -60,16 +60,16 @@ public final class RoleLinks implements ClusterLinks {
       links.connectRoles(clients);
       for (Role role : links.roles.all()) {
         SystemUnderTest system = layout.system().systemOf(role.nodes().getFirst());
-        Map<String, InetSocketAddress> ofRole = Maps.filterKeys(peers, role.nodes()::contains);
-        Map<String, Map<String, Integer>> more =
+        Map<String, InetSocketAddress> rolePeers = Maps.filterKeys(peers, role.nodes()::contains);
+        Map<String, Map<String, Integer>> rolePorts =
             Maps.transformValues(
-                Maps.filterKeys(morePorts, system.morePorts()::containsKey),
+                Maps.filterKeys(extraPorts, system.morePorts()::containsKey),
                 numbers -> Maps.filterKeys(numbers, role.nodes()::contains));
-        links.withinRoles.put(
+        links.linksByRole.put(
             role.name(),
             role.hasPeers()
-                ? ProxiedLinks.create(system, ofRole, more, host, seed)
-                : new DirectLinks(system, ofRole));
+                ? ProxiedLinks.create(system, rolePeers, rolePorts, host, seed)
+                : new DirectLinks(system, rolePeers));
       }
       return links;
     } catch (IOException | RuntimeException e) {
@@ -85,8 +85,8 @@ public final class RoleLinks implements ClusterLinks {
   private void connectRoles(Map<String, InetSocketAddress> clients) throws IOException {
     for (Link link : linksBetweenRoles()) {
       if (roles.of(link.from()).uses().contains(roles.of(link.to()).name())) {
-        toClientPorts.put(
-            link, between.forward(link, Objects.requireNonNull(clients.get(link.to()))));
+        clientPortProxies.put(
+            link, crossRoleProxies.forward(link, Objects.requireNonNull(clients.get(link.to()))));
       }
     }
   }
@@ -95,40 +95,40 @@ public final class RoleLinks implements ClusterLinks {
     return roles.of(link.from()).nodes().contains(link.to());
   }
 
-  private ClusterLinks within(String node) {
-    return Objects.requireNonNull(withinRoles.get(roles.of(node).name()));
+  private ClusterLinks roleLinksOf(String node) {
+    return Objects.requireNonNull(linksByRole.get(roles.of(node).name()));
   }
 
   @Override
-  public Map<String, InetSocketAddress> dialledBy(String node) {
-    return within(node).dialledBy(node);
+  public Map<String, InetSocketAddress> peerAddressesFor(String node) {
+    return roleLinksOf(node).peerAddressesFor(node);
   }
 
   @Override
-  public Optional<InetSocketAddress> socksOf(String node) {
-    return within(node).socksOf(node);
+  public Optional<InetSocketAddress> socksProxyOf(String node) {
+    return roleLinksOf(node).socksProxyOf(node);
   }
 
   @Override
-  public Map<String, InetSocketAddress> clientsSeenBy(
+  public Map<String, InetSocketAddress> clientAddressesFor(
       String node, Map<String, InetSocketAddress> direct) {
-    Map<String, InetSocketAddress> seen = new LinkedHashMap<>(direct);
-    toClientPorts.forEach((link, proxy) -> {
+    Map<String, InetSocketAddress> addresses = new LinkedHashMap<>(direct);
+    clientPortProxies.forEach((link, proxy) -> {
       if (link.from().equals(node)) {
-        seen.put(link.to(), proxy);
+        addresses.put(link.to(), proxy);
       }
     });
-    return seen;
+    return addresses;
   }
 
   @Override
   public CompletionStage<Long> shape(Map<Link, LinkState> states) {
     CompletionStage<Long> skew =
-        between.shape(Maps.filterKeys(states, link -> !isWithinRole(link)));
+        crossRoleProxies.shape(Maps.filterKeys(states, link -> !isWithinRole(link)));
     for (Role role : roles.all()) {
-      Map<Link, LinkState> ofRole =
+      Map<Link, LinkState> roleStates =
           Maps.filterKeys(states, link -> isWithinRole(link) && role.nodes().contains(link.to()));
-      skew = skew.thenCombine(within(role.nodes().getFirst()).shape(ofRole), Math::max);
+      skew = skew.thenCombine(roleLinksOf(role.nodes().getFirst()).shape(roleStates), Math::max);
     }
     return skew;
   }
@@ -136,26 +136,26 @@ public final class RoleLinks implements ClusterLinks {
   @Override
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
     return isWithinRole(link)
-        ? within(link.from()).probe(link, payloadBytes)
-        : between.probe(link, payloadBytes);
+        ? roleLinksOf(link.from()).probe(link, payloadBytes)
+        : crossRoleProxies.probe(link, payloadBytes);
   }
 
   @Override
   public Set<Link> probePath(Link link) {
     return isWithinRole(link)
-        ? within(link.from()).probePath(link)
+        ? roleLinksOf(link.from()).probePath(link)
         : ImmutableSet.of(link, link.reverse());
   }
 
   @Override
   public void intercept(CallInjector calls) {
-    between.intercept(calls);
-    withinRoles.values().forEach(links -> links.intercept(calls));
+    crossRoleProxies.intercept(calls);
+    linksByRole.values().forEach(links -> links.intercept(calls));
   }
 
   @Override
   public void close() {
-    withinRoles.values().forEach(ClusterLinks::close);
-    between.close();
+    linksByRole.values().forEach(ClusterLinks::close);
+    crossRoleProxies.close();
   }
 }

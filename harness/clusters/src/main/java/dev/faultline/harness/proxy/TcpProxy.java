@@ -30,11 +30,12 @@ final class TcpProxy implements AutoCloseable {
   private final String name;
   private final InetSocketAddress upstream;
   private final SplittableRandom random;
-  private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+  private final ChannelGroup openChannels =
+      new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final Channel listener;
   private final List<Toxic> toxics = new ArrayList<>();
   private volatile ProxyState state = ProxyState.NO_TOXICS;
-  private volatile @Nullable Function<Runnable, CallInjector.Connection> calls;
+  private volatile @Nullable Function<Runnable, CallInjector.Connection> callInterceptor;
 
   /**
    * Starts listening.
@@ -48,7 +49,7 @@ final class TcpProxy implements AutoCloseable {
     this.name = name;
     this.upstream = address(upstream);
     this.random = new SplittableRandom(seed + name.hashCode());
-    this.listener = Pipe.listen(loops, address(listen), open, this::dial);
+    this.listener = Pipe.listen(loops, address(listen), openChannels, this::dial);
   }
 
   private static InetSocketAddress address(String text) throws IOException {
@@ -61,11 +62,12 @@ final class TcpProxy implements AutoCloseable {
   }
 
   /** The representation of a proxy in Toxiproxy's API. */
-  record Shown(String name, String listen, String upstream, boolean enabled, List<Toxic> toxics) {}
+  record ApiView(
+      String name, String listen, String upstream, boolean enabled, List<Toxic> toxics) {}
 
-  Shown shown() {
-    String listen = LinkProxies.text((InetSocketAddress) listener.localAddress());
-    return new Shown(name, listen, LinkProxies.text(upstream), true, toxics());
+  ApiView toApiView() {
+    String listen = LinkProxies.formatAddress((InetSocketAddress) listener.localAddress());
+    return new ApiView(name, listen, LinkProxies.formatAddress(upstream), true, toxics());
   }
 
   synchronized List<Toxic> toxics() {
@@ -88,12 +90,12 @@ final class TcpProxy implements AutoCloseable {
 
   /** Subjects new connections to call faults. {@code register} gets the task that resets one. */
   void intercept(Function<Runnable, CallInjector.Connection> register) {
-    calls = register;
+    callInterceptor = register;
   }
 
   private void apply() {
     state = state.next(effect("upstream"), effect("downstream"));
-    open.forEach(socket -> socket.pipeline().fireUserEventTriggered(Pipe.TOXICS_CHANGED));
+    openChannels.forEach(socket -> socket.pipeline().fireUserEventTriggered(Pipe.TOXICS_CHANGED));
   }
 
   private Toxic.Effect effect(String stream) {
@@ -103,7 +105,7 @@ final class TcpProxy implements AutoCloseable {
   /** Stops listening and closes every connection. */
   @Override
   public void close() {
-    var unused = open.close();
+    var unused = openChannels.close();
   }
 
   /**
@@ -111,16 +113,16 @@ final class TcpProxy implements AutoCloseable {
    * response must not mistake an orderly close by the proxy for a response from the server.
    */
   private void dial(SocketChannel client) {
-    ProxyState whenAccepted = state;
-    Pipe.dial(client, upstream, open)
-        .addListener((ChannelFuture dialled) -> {
-          if (dialled.isSuccess()) {
-            SocketChannel server = (SocketChannel) dialled.channel();
-            Function<Runnable, CallInjector.Connection> register = calls;
+    ProxyState stateAtAccept = state;
+    Pipe.dial(client, upstream, openChannels)
+        .addListener((ChannelFuture connection) -> {
+          if (connection.isSuccess()) {
+            SocketChannel server = (SocketChannel) connection.channel();
+            Function<Runnable, CallInjector.Connection> register = callInterceptor;
             if (register != null) {
-              CallFilter.install(client, server, register);
+              CallFaultHandler.install(client, server, register);
             }
-            Pipe.join(client, server, () -> state, whenAccepted, nextRandom());
+            Pipe.startForwarding(client, server, () -> state, stateAtAccept, nextRandom());
           } else {
             resetWhenNotCut(client);
           }

@@ -59,7 +59,7 @@ record Toxic(
       long variationBytes,
       long pauseNanos) {
 
-    private static final double NANOS_PER_TRICKLE = 1e8;
+    private static final double MAX_PIECE_TRANSMIT_NANOS = 1e8;
 
     /** The effect when there are no toxics. */
     static final Effect NONE = of(List.of());
@@ -85,14 +85,14 @@ record Toxic(
     }
 
     /**
-     * Returns how many of the {@code left} remaining bytes to send next. At a low bandwidth the
-     * chunks are small, so that data flows steadily.
+     * Returns how many of the {@code remainingBytes} remaining bytes to send next. At a low
+     * bandwidth the chunks are small, so that data flows steadily.
      */
-    int nextPiece(int left, RandomGenerator random) {
-      long shift = variationBytes == 0 ? 0 : random.nextLong(-variationBytes, variationBytes);
-      long size = pieceBytes == 0 ? left : pieceBytes + shift;
-      double maxBytes = NANOS_PER_TRICKLE / nanosPerByte;
-      return (int) Math.max(1, Math.min(Math.min(left, size), (long) maxBytes));
+    int nextPieceBytes(int remainingBytes, RandomGenerator random) {
+      long variation = variationBytes == 0 ? 0 : random.nextLong(-variationBytes, variationBytes);
+      long size = pieceBytes == 0 ? remainingBytes : pieceBytes + variation;
+      double maxBytes = MAX_PIECE_TRANSMIT_NANOS / nanosPerByte;
+      return (int) Math.max(1, Math.min(Math.min(remainingBytes, size), (long) maxBytes));
     }
   }
 }

@@ -31,13 +31,13 @@ import tools.jackson.databind.json.JsonMapper;
 public final class ToxiproxyServer implements AutoCloseable {
 
   /** An error response, with the HTTP status and message that Toxiproxy would return. */
-  private static final class Refusal extends Exception {
+  private static final class ApiException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
     private final int status;
 
-    Refusal(int status, String message) {
+    ApiException(int status, String message) {
       super(message);
       this.status = status;
     }
@@ -94,31 +94,32 @@ public final class ToxiproxyServer implements AutoCloseable {
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       byte[] body = exchange.getRequestBody().readAllBytes();
-      Object answer;
+      Object response;
       int status = 200;
       try {
         String agent = exchange.getRequestHeaders().getFirst("User-Agent");
         if (agent != null && agent.startsWith("Mozilla/")) {
           // A page in a browser must not be able to reach the API across origins.
-          throw new Refusal(403, "user agent not allowed");
+          throw new ApiException(403, "user agent not allowed");
         }
-        answer = answer(exchange.getRequestMethod(), exchange.getRequestURI().getPath(), body);
-      } catch (Refusal e) {
+        response = dispatch(exchange.getRequestMethod(), exchange.getRequestURI().getPath(), body);
+      } catch (ApiException e) {
         status = e.status;
-        answer = json.createObjectNode().put("error", e.getMessage()).put("status", status);
+        response = json.createObjectNode().put("error", e.getMessage()).put("status", status);
       }
-      byte[] text = json.writeValueAsBytes(answer);
+      byte[] text = json.writeValueAsBytes(response);
       exchange.getResponseHeaders().set("Content-Type", "application/json");
       exchange.sendResponseHeaders(status, text.length);
       exchange.getResponseBody().write(text);
     }
   }
 
-  private synchronized Object answer(String method, String path, byte[] body) throws Refusal {
+  private synchronized Object dispatch(String method, String path, byte[] body)
+      throws ApiException {
     String[] parts = path.split("/", -1);
     return switch (method + " " + path.replaceAll("/(proxies|toxics)/[^/]+", "/$1/*")) {
-      case "POST /proxies" -> create(parse(body)).shown();
-      case "GET /proxies/*" -> proxy(parts[2]).shown();
+      case "POST /proxies" -> create(parse(body)).toApiView();
+      case "GET /proxies/*" -> proxy(parts[2]).toApiView();
       case "DELETE /proxies/*" -> {
         proxy(parts[2]).close();
         proxies.remove(parts[2]);
@@ -126,18 +127,20 @@ public final class ToxiproxyServer implements AutoCloseable {
       }
       case "GET /proxies/*/toxics" -> proxy(parts[2]).toxics();
       case "POST /proxies/*/toxics" -> {
-        List<Toxic> present = proxy(parts[2]).toxics();
+        List<Toxic> existing = proxy(parts[2]).toxics();
         JsonNode requested = parse(body);
-        String name = text(requested, "name");
-        if (present.stream().anyMatch(toxic -> toxic.name().equals(name))) {
-          throw new Refusal(409, "toxic already exists");
+        String name = requiredText(requested, "name");
+        if (existing.stream().anyMatch(toxic -> toxic.name().equals(name))) {
+          throw new ApiException(409, "toxic already exists");
         }
-        String stream = text(requested, "stream").toLowerCase(Locale.ROOT);
+        String stream = requiredText(requested, "stream").toLowerCase(Locale.ROOT);
         if (!stream.equals("upstream") && !stream.equals("downstream")) {
-          throw new Refusal(400, "stream was invalid, can be either upstream or downstream");
+          throw new ApiException(400, "stream was invalid, can be either upstream or downstream");
         }
         yield put(
-            parts[2], new Toxic(name, text(requested, "type"), stream, 1, Map.of()), requested);
+            parts[2],
+            new Toxic(name, requiredText(requested, "type"), stream, 1, Map.of()),
+            requested);
       }
       case "GET /proxies/*/toxics/*" -> toxic(parts);
       case "POST /proxies/*/toxics/*" -> put(parts[2], toxic(parts), parse(body));
@@ -145,72 +148,73 @@ public final class ToxiproxyServer implements AutoCloseable {
         proxy(parts[2]).remove(toxic(parts));
         yield Map.of();
       }
-      default -> throw new Refusal(404, "there is no call " + method + " " + path);
+      default -> throw new ApiException(404, "there is no call " + method + " " + path);
     };
   }
 
-  private TcpProxy proxy(String name) throws Refusal {
+  private TcpProxy proxy(String name) throws ApiException {
     TcpProxy proxy = proxies.get(name);
     if (proxy == null) {
-      throw new Refusal(404, "proxy not found");
+      throw new ApiException(404, "proxy not found");
     }
     return proxy;
   }
 
-  private TcpProxy create(JsonNode requested) throws Refusal {
-    String name = text(requested, "name");
+  private TcpProxy create(JsonNode requested) throws ApiException {
+    String name = requiredText(requested, "name");
     if (proxies.containsKey(name)) {
-      throw new Refusal(409, "proxy already exists");
+      throw new ApiException(409, "proxy already exists");
     }
-    String listen = text(requested, "listen");
+    String listen = requiredText(requested, "listen");
     try {
-      TcpProxy proxy = new TcpProxy(name, listen, text(requested, "upstream"), loops, seed);
+      TcpProxy proxy = new TcpProxy(name, listen, requiredText(requested, "upstream"), loops, seed);
       proxies.put(name, proxy);
       return proxy;
     } catch (IOException e) {
-      throw new Refusal(500, "listen tcp " + listen + ": " + e.getMessage());
+      throw new ApiException(500, "listen tcp " + listen + ": " + e.getMessage());
     }
   }
 
-  private Toxic toxic(String[] path) throws Refusal {
+  private Toxic toxic(String[] path) throws ApiException {
     return proxy(path[2]).toxics().stream()
         .filter(toxic -> toxic.name().equals(path[4]))
         .findFirst()
-        .orElseThrow(() -> new Refusal(404, "toxic not found"));
+        .orElseThrow(() -> new ApiException(404, "toxic not found"));
   }
 
   /**
    * Stores a toxic with the attributes that the request specifies; the others keep their values.
    */
-  private Toxic put(String proxy, Toxic toxic, JsonNode requested) throws Refusal {
+  private Toxic put(String proxy, Toxic toxic, JsonNode requested) throws ApiException {
     List<String> names =
-        Toxic.attributes(toxic.type()).orElseThrow(() -> new Refusal(400, "invalid toxic type"));
+        Toxic.attributes(toxic.type())
+            .orElseThrow(() -> new ApiException(400, "invalid toxic type"));
     Map<String, Long> attributes = new LinkedHashMap<>();
     for (String name : names) {
       long old = toxic.attributes().getOrDefault(name, 0L);
       attributes.put(name, requested.path("attributes").path(name).asLong(old));
     }
-    boolean late = attributes.getOrDefault("timeout", 0L) != 0;
-    if (late || requested.path("toxicity").asDouble(1) != 1) {
-      throw new Refusal(400, "only a timeout of 0 and a toxicity of 1 are supported");
+    boolean hasTimeout = attributes.getOrDefault("timeout", 0L) != 0;
+    if (hasTimeout || requested.path("toxicity").asDouble(1) != 1) {
+      throw new ApiException(400, "only a timeout of 0 and a toxicity of 1 are supported");
     }
     Toxic changed = new Toxic(toxic.name(), toxic.type(), toxic.stream(), 1, attributes);
     proxy(proxy).put(changed);
     return changed;
   }
 
-  private JsonNode parse(byte[] body) throws Refusal {
+  private JsonNode parse(byte[] body) throws ApiException {
     try {
       return json.readTree(body);
     } catch (JacksonException e) {
-      throw new Refusal(400, "bad request body: " + e.getOriginalMessage());
+      throw new ApiException(400, "bad request body: " + e.getOriginalMessage());
     }
   }
 
-  private static String text(JsonNode requested, String member) throws Refusal {
-    String text = requested.path(member).asString("");
+  private static String requiredText(JsonNode requested, String field) throws ApiException {
+    String text = requested.path(field).asString("");
     if (text.isEmpty()) {
-      throw new Refusal(400, "missing required field: " + member);
+      throw new ApiException(400, "missing required field: " + field);
     }
     return text;
   }

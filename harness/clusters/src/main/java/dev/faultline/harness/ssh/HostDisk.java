@@ -17,7 +17,7 @@ final class HostDisk {
   private final SshHost host;
   private final List<String> command;
   private Process agent;
-  private DiskState state = DiskState.GOOD;
+  private DiskState state = DiskState.HEALTHY;
 
   /**
    * Mounts the disk.
@@ -28,29 +28,29 @@ final class HostDisk {
   HostDisk(SshHost host, List<String> command) throws IOException {
     this.host = host;
     this.command = command;
-    this.agent = begin();
+    this.agent = startAgent();
   }
 
-  private Process begin() throws IOException {
-    Process begun = host.files().startHelper(command);
-    var unused = answerOf(begun);
-    return begun;
+  private Process startAgent() throws IOException {
+    Process process = host.files().startHelper(command);
+    var unused = readResponse(process);
+    return process;
   }
 
   /** Registers a start of the node. The result tells whether a disk fault caused its exit. */
   synchronized BooleanSupplier onNodeStart() throws IOException {
-    String life = callAgent(Request.BEGINS, "");
+    String incarnation = callAgent(Request.BEGINS, "");
     Process agentAtStart = agent;
-    return () -> causedExit(agentAtStart, life);
+    return () -> causedExit(agentAtStart, incarnation);
   }
 
   /**
-   * Asks the agent whether the node's incarnation {@code life} received an injected error. If the
-   * agent has died, all I/O has failed since, so the result is true.
+   * Asks the agent whether the node's incarnation {@code incarnation} received an injected error.
+   * If the agent has died, all I/O has failed since, so the result is true.
    */
-  private synchronized boolean causedExit(Process agentAtStart, String life) {
+  private synchronized boolean causedExit(Process agentAtStart, String incarnation) {
     try {
-      return Boolean.parseBoolean(callAgent(agentAtStart, Request.IS_TO_BLAME, life));
+      return Boolean.parseBoolean(callAgent(agentAtStart, Request.IS_TO_BLAME, incarnation));
     } catch (IOException unused) {
       return true;
     }
@@ -71,8 +71,8 @@ final class HostDisk {
     callAgent(Request.BECOME, DiskAgent.encode(next));
   }
 
-  synchronized DiskState tryOut() throws IOException {
-    return DiskAgent.state(callAgent(Request.TRY_OUT, ""));
+  synchronized DiskState probe() throws IOException {
+    return DiskAgent.decode(callAgent(Request.TRY_OUT, ""));
   }
 
   /**
@@ -83,30 +83,32 @@ final class HostDisk {
     if (!agent.isAlive()) {
       host.awaitConnection();
       host.call("unmount_disk");
-      agent = begin();
+      agent = startAgent();
       callAgent(agent, Request.BECOME, DiskAgent.encode(state));
     }
     return callAgent(agent, request, argument);
   }
 
-  private String callAgent(Process of, Request request, String argument) throws IOException {
-    of.getOutputStream().write((request + " " + argument + "\n").getBytes(StandardCharsets.UTF_8));
-    of.getOutputStream().flush();
-    return answerOf(of);
+  private String callAgent(Process process, Request request, String argument) throws IOException {
+    process
+        .getOutputStream()
+        .write((request + " " + argument + "\n").getBytes(StandardCharsets.UTF_8));
+    process.getOutputStream().flush();
+    return readResponse(process);
   }
 
-  private String answerOf(Process of) throws IOException {
-    String why = "the disk agent exited without an error message";
-    for (String line; (line = of.inputReader().readLine()) != null; ) {
-      if (line.startsWith(DiskAgent.DONE)) {
-        return line.substring(DiskAgent.DONE.length());
+  private String readResponse(Process process) throws IOException {
+    String reason = "the disk agent exited without an error message";
+    for (String line; (line = process.inputReader().readLine()) != null; ) {
+      if (line.startsWith(DiskAgent.SUCCESS_PREFIX)) {
+        return line.substring(DiskAgent.SUCCESS_PREFIX.length());
       }
-      if (line.startsWith(DiskAgent.FAILED)) {
-        why = line.substring(DiskAgent.FAILED.length());
+      if (line.startsWith(DiskAgent.ERROR_PREFIX)) {
+        reason = line.substring(DiskAgent.ERROR_PREFIX.length());
         break;
       }
-      why = line.startsWith("\t") ? why : line; // Skip stack frames.
+      reason = line.startsWith("\t") ? reason : line; // Skip stack frames.
     }
-    throw new IOException("cannot inject disk faults on %s: %s".formatted(host.name(), why));
+    throw new IOException("cannot inject disk faults on %s: %s".formatted(host.name(), reason));
   }
 }

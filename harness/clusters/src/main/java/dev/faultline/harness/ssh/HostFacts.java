@@ -28,35 +28,38 @@ final class HostFacts {
 
   private static final int LAST_PORT = 32_000;
 
-  private static final String WITHOUT_LINKS = "run without network faults: --faults kill,pause.";
+  private static final String NO_NETWORK_FAULTS_HINT =
+      "run without network faults: --faults kill,pause.";
 
-  private static final String WITHOUT_CLOCKS = "remove 'clock' from --faults.";
+  private static final String NO_CLOCK_FAULTS_HINT = "remove 'clock' from --faults.";
 
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
   private final Map<String, Map<String, String>> facts;
-  private final Map<String, String> names;
+  private final Map<String, String> hostNames;
   private final RandomGenerator random;
-  private final Set<Integer> taken = new LinkedHashSet<>();
+  private final Set<Integer> portsInUse = new LinkedHashSet<>();
   private final Set<Integer> assigned = new LinkedHashSet<>();
 
   /**
    * Collects the facts of all hosts.
    *
    * @param facts the output of {@code host.sh facts} for each node's host
-   * @param names the name of each node's host, for messages
+   * @param hostNames the name of each node's host, for messages
    * @param random chooses ports
    */
   HostFacts(
-      Map<String, Map<String, String>> facts, Map<String, String> names, RandomGenerator random) {
+      Map<String, Map<String, String>> facts,
+      Map<String, String> hostNames,
+      RandomGenerator random) {
     this.facts = new LinkedHashMap<>(facts);
-    this.names = names;
+    this.hostNames = hostNames;
     this.random = random;
     for (String node : facts.keySet()) {
       Splitter.on(',')
           .omitEmptyStrings()
           .split(fact(node, "taken"))
-          .forEach(port -> taken.add(Integer.parseInt(port, 16)));
+          .forEach(port -> portsInUse.add(Integer.parseInt(port, 16)));
     }
   }
 
@@ -68,14 +71,15 @@ final class HostFacts {
    * Checks that network faults are possible. They require root and a few programs, and Faultline
    * must not run on one of the hosts.
    *
-   * @param needs the capabilities that the fault plan requires
+   * @param requiredCapabilities the capabilities that the fault plan requires
    */
-  void checkLinks(Set<Capability> needs) throws EnvironmentException {
+  void checkLinks(Set<Capability> requiredCapabilities) throws EnvironmentException {
     Set<String> programs = new LinkedHashSet<>(List.of("nft", "bash", "timeout"));
-    if (needs.contains(Capability.SLOW) || needs.contains(Capability.BANDWIDTH)) {
+    if (requiredCapabilities.contains(Capability.SLOW)
+        || requiredCapabilities.contains(Capability.BANDWIDTH)) {
       programs.addAll(List.of("ip", "tc"));
     }
-    if (needs.contains(Capability.BANDWIDTH)) {
+    if (requiredCapabilities.contains(Capability.BANDWIDTH)) {
       programs.add("ping");
     }
     Set<String> addresses = new LinkedHashSet<>();
@@ -84,23 +88,23 @@ final class HostFacts {
       if (!fact(node, "user").equals("0")) {
         throw new EnvironmentException(
             "network faults over SSH require root, but the user on "
-                + names.get(node)
+                + hostNames.get(node)
                 + " is not root",
-            "Use --user root, or " + WITHOUT_LINKS);
+            "Use --user root, or " + NO_NETWORK_FAULTS_HINT);
       }
       if (addresses.contains(fact(node, "from"))) {
         throw new EnvironmentException(
             "this machine is one of the hosts, so a partition would also cut off the clients",
-            "Run Faultline on another machine, or " + WITHOUT_LINKS);
+            "Run Faultline on another machine, or " + NO_NETWORK_FAULTS_HINT);
       }
-      for (String lacking : Splitter.on(',').split(fact(node, "lacks"))) {
-        if (programs.contains(lacking)) {
+      for (String missingProgram : Splitter.on(',').split(fact(node, "lacks"))) {
+        if (programs.contains(missingProgram)) {
           throw new EnvironmentException(
               "network faults require "
-                  + lacking
+                  + missingProgram
                   + ", which is not installed on "
-                  + names.get(node),
-              "Install it there, or " + WITHOUT_LINKS);
+                  + hostNames.get(node),
+              "Install it there, or " + NO_NETWORK_FAULTS_HINT);
         }
       }
     }
@@ -117,12 +121,12 @@ final class HostFacts {
   }
 
   /** Fails if any host has answered its {@link #shapingRequest} with a problem. */
-  void checkShaping(Map<String, String> answered) throws EnvironmentException {
-    for (Map.Entry<String, String> answer : answered.entrySet()) {
-      if (!answer.getValue().isEmpty()) {
+  void checkShaping(Map<String, String> responses) throws EnvironmentException {
+    for (Map.Entry<String, String> response : responses.entrySet()) {
+      if (!response.getValue().isEmpty()) {
         throw new EnvironmentException(
             "cannot slow down the network of %s: %s"
-                .formatted(names.get(answer.getKey()), answer.getValue()),
+                .formatted(hostNames.get(response.getKey()), response.getValue()),
             "Fix that on the host, or remove 'slow' and 'bandwidth' from --faults.");
       }
     }
@@ -149,33 +153,36 @@ final class HostFacts {
    */
   void checkClocks(String localKernel) throws EnvironmentException {
     if (localKernel.isEmpty()) {
-      throw unsafeClocks("the boot id of this machine is unknown, so a host may share its clock");
+      throw unsafeClocksError(
+          "the boot id of this machine is unknown, so a host may share its clock");
     }
     Map<String, String> kernels = new LinkedHashMap<>(ImmutableMap.of(localKernel, "this machine"));
     for (String node : facts.keySet()) {
-      String name = Objects.requireNonNull(names.get(node));
+      String name = Objects.requireNonNull(hostNames.get(node));
       if (fact(node, "boot").isEmpty()) {
-        throw unsafeClocks("the boot id of " + name + " is unknown, so it may share its clock");
+        throw unsafeClocksError(
+            "the boot id of " + name + " is unknown, so it may share its clock");
       }
       String other = kernels.putIfAbsent(fact(node, "boot"), name);
       if (other != null) {
-        throw unsafeClocks(name + " shares its kernel, and therefore its clock, with " + other);
+        throw unsafeClocksError(
+            name + " shares its kernel, and therefore its clock, with " + other);
       }
       if (Boolean.parseBoolean(fact(node, "container"))) {
-        throw unsafeClocks(name + " is a container, so its clock belongs to another machine");
+        throw unsafeClocksError(name + " is a container, so its clock belongs to another machine");
       }
       if (!fact(node, "user").equals("0")) {
         throw new EnvironmentException(
             "setting the clock of " + name + " requires root",
-            "Use --user root, or " + WITHOUT_CLOCKS);
+            "Use --user root, or " + NO_CLOCK_FAULTS_HINT);
       }
     }
   }
 
-  private static EnvironmentException unsafeClocks(String reason) {
+  private static EnvironmentException unsafeClocksError(String reason) {
     return new EnvironmentException(
         "refusing --set-clocks: " + reason,
-        "Use a separate physical or virtual machine for each host, or " + WITHOUT_CLOCKS);
+        "Use a separate physical or virtual machine for each host, or " + NO_CLOCK_FAULTS_HINT);
   }
 
   /**
@@ -192,7 +199,7 @@ final class HostFacts {
                 .formatted(
                     programs.values().iterator().next(),
                     programs.keySet().iterator().next(),
-                    names.get(node),
+                    hostNames.get(node),
                     machine),
             "Add a build for " + machine + ", or install the system on the host.");
       }
@@ -200,14 +207,14 @@ final class HostFacts {
   }
 
   /** Assigns a new port that is free on every host. */
-  int port() {
+  int assignPort() {
     int port = random.nextInt(FIRST_PORT, LAST_PORT);
-    return !taken.contains(port) && assigned.add(port) ? port : port();
+    return !portsInUse.contains(port) && assigned.add(port) ? port : assignPort();
   }
 
   /** Assigns a new port, and returns it with the address of each node's host. */
-  Map<String, InetSocketAddress> addresses() {
-    int port = port();
+  Map<String, InetSocketAddress> assignAddresses() {
+    int port = assignPort();
     return new LinkedHashMap<>(
         Maps.toMap(
             facts.keySet(),

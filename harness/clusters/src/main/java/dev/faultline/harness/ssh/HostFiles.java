@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 record HostFiles(SshCommand ssh, String directory, String name) {
 
   /** Copies a remote file to a local one while it grows. */
-  record Follower(Process tail, Thread copier) {
+  record RemoteTail(Process tail, Thread copier) {
 
     /** Returns false once no more bytes will be appended to the local file. */
     boolean isActive() {
@@ -40,7 +40,7 @@ record HostFiles(SshCommand ssh, String directory, String name) {
    * Returns a shell command that exits unless {@code directory} is still ours. After the watchdog
    * has deleted it, any user of the host can create an entry of the same name.
    */
-  static String requireOwned(String directory) {
+  static String ownershipCheckCommand(String directory) {
     return "[ ! -L %1$s ] && [ -O %1$s ] || { echo %1$s 'no longer exists'; exit 1; }"
         .formatted(SshCommand.quoted(directory));
   }
@@ -63,20 +63,19 @@ record HostFiles(SshCommand ssh, String directory, String name) {
           "cannot upload files to %s: timed out after %d min".formatted(name, timeout.toMinutes()),
           e);
     }
-    InputStream printed =
-        new ByteArrayInputStream(result.output().getBytes(StandardCharsets.UTF_8));
-    Optional<String> failure = SshCommand.skipToReady(printed);
+    InputStream stdout = new ByteArrayInputStream(result.output().getBytes(StandardCharsets.UTF_8));
+    Optional<String> failure = SshCommand.skipToReady(stdout);
     if (failure.isPresent()) {
-      throw notStarted(
+      throw startError(
           result.exitCode() == SshCommand.CONNECTION_FAILED ? result.errors() : failure.get());
     }
-    String output = text(printed);
+    String output = readText(stdout);
     if (result.exitCode() != 0) {
       // The first error is usually the cause of the others.
       String cause =
           output
               .lines()
-              .filter(FullDisk::isIn)
+              .filter(FullDisk::isIndicatedBy)
               .findFirst()
               .or(() -> output.lines().findFirst())
               .orElse("the connection was closed");
@@ -98,12 +97,12 @@ record HostFiles(SshCommand ssh, String directory, String name) {
    * Starts copying the remote {@code file}, relative to the run directory, to {@code copy} as it
    * grows. Copying resumes at the current size of {@code copy}.
    */
-  Follower follow(String file, Path copy) throws IOException {
+  RemoteTail follow(String file, Path copy) throws IOException {
     Files.write(copy, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     List<String> command =
         List.of("tail", "-c", "+" + (Files.size(copy) + 1), "-f", directory + "/" + file);
     Process tail = helper(command, " 2>/dev/null").start();
-    return new Follower(
+    return new RemoteTail(
         tail, Thread.ofPlatform().daemon().name("ssh-tail").start(() -> append(tail, copy)));
   }
 
@@ -129,25 +128,26 @@ record HostFiles(SshCommand ssh, String directory, String name) {
 
   /** Standard error is merged on the host, so that errors of the login shell stay separate. */
   private String script(String command) {
-    return String.join("; ", "exec 2>&1", requireOwned(directory), SshCommand.PRINT_READY, command);
+    return String.join(
+        "; ", "exec 2>&1", ownershipCheckCommand(directory), SshCommand.PRINT_READY, command);
   }
 
   private void awaitStart(Process process) throws IOException {
     Optional<String> failure = SshCommand.skipToReady(process.getInputStream());
     if (failure.isPresent()) {
-      throw notStarted(
+      throw startError(
           SshCommand.exitCode(process) == SshCommand.CONNECTION_FAILED
-              ? text(process.getErrorStream())
+              ? readText(process.getErrorStream())
               : failure.get());
     }
   }
 
-  private IOException notStarted(String output) {
+  private IOException startError(String output) {
     return new IOException(
         "cannot run a command on %s: %s".formatted(name, SshCommand.lastLine(output)));
   }
 
-  private static String text(InputStream stream) throws IOException {
+  private static String readText(InputStream stream) throws IOException {
     return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
   }
 }

@@ -6,7 +6,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterLayout;
-import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.disk.DiskAgent;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
@@ -41,7 +41,8 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   private static final Set<String> JAR_OPTIONS =
       ImmutableSet.of("-jar", "-cp", "-classpath", "--class-path");
 
-  private static final Splitter CLASS_PATH = Splitter.on(File.pathSeparatorChar).omitEmptyStrings();
+  private static final Splitter CLASS_PATH_SPLITTER =
+      Splitter.on(File.pathSeparatorChar).omitEmptyStrings();
 
   /**
    * Allows the upload of the system files' folders, plugins, and Faultline's own files: its class
@@ -60,12 +61,12 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
       files.allow(folder, file -> !results.contains(file) && !file.endsWith(".git"));
     }
     List<Path> code = new ArrayList<>(settings.plugins());
-    CLASS_PATH
+    CLASS_PATH_SPLITTER
         .split(System.getProperty("java.class.path") + File.pathSeparator + DiskAgent.classPath())
         .forEach(entry -> code.add(Path.of(entry)));
     for (String cache : List.of("libraries", "drivers")) {
-      if (Files.isDirectory(FileTree.cache().resolve(cache))) {
-        try (Stream<Path> entries = Files.list(FileTree.cache().resolve(cache))) {
+      if (Files.isDirectory(FileTree.cacheDirectory().resolve(cache))) {
+        try (Stream<Path> entries = Files.list(FileTree.cacheDirectory().resolve(cache))) {
           entries.forEach(code::add);
         }
       }
@@ -100,7 +101,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   }
 
   /** Registers the local files that {@code node} needs, also when it joins the cluster later. */
-  void plan(NodeAddresses node) throws EnvironmentException {
+  void registerUploads(NodeAddresses node) throws EnvironmentException {
     for (NodeAddresses start :
         layout.system().changesMembers()
             ? List.of(node, node.joining(layout.nodes()))
@@ -114,7 +115,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   }
 
   /** Mounts a faulty disk for {@code node}. Returns null if the run has no disk faults. */
-  @Nullable HostDisk disk(SshHost host, String node) throws IOException, EnvironmentException {
+  @Nullable HostDisk mountDisk(SshHost host, String node) throws IOException, EnvironmentException {
     if (!layout.disksCanFail()) {
       return null;
     }
@@ -153,21 +154,21 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
     }
     for (int i = 1; i < argv.size(); i++) {
       if (JAR_OPTIONS.contains(argv.get(i - 1))) {
-        CLASS_PATH
+        CLASS_PATH_SPLITTER
             .splitToStream(argv.get(i))
             .filter(entry -> entry.endsWith(".jar") || entry.endsWith("/*"))
             .forEach(entry -> files.allowCode(entry.replaceFirst("/\\*$", "")));
       }
     }
     argv.replaceAll(argument -> argument.equals(JAVA) ? JAVA : files.rewrite(argument));
-    return new Launch(argv, rewritten(local.environment()));
+    return new Launch(argv, rewritePaths(local.environment()));
   }
 
   private Map<String, String> initialFiles(NodeAddresses node) {
-    return rewritten(layout.system().files(node, layout.options()));
+    return rewritePaths(layout.system().files(node, layout.options()));
   }
 
-  private Map<String, String> rewritten(Map<String, String> texts) {
+  private Map<String, String> rewritePaths(Map<String, String> texts) {
     Map<String, String> result = new LinkedHashMap<>();
     texts.forEach((name, text) -> result.put(name, files.rewrite(text)));
     return result;
@@ -177,7 +178,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   HostNode.Setup setup(SshHost host, NodeAddresses node) throws IOException, EnvironmentException {
     String missing =
         host.call(
-            Stream.concat(Stream.of("missing_files"), files.required().stream())
+            Stream.concat(Stream.of("missing_files"), files.requiredOnHost().stream())
                 .toArray(String[]::new));
     if (!missing.isEmpty()) {
       throw new EnvironmentException(
@@ -205,11 +206,11 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   private void uploadInitialFiles(SshHost host, NodeAddresses node) throws IOException {
     Path data = directory.resolve(node.node());
     FileTree.delete(data);
-    FirstStart.writeFiles(initialFiles(node), data);
+    NodeProvisioning.writeFiles(initialFiles(node), data);
     UploadArchive archive = new UploadArchive();
     archive.add(node.node(), data, unused -> true);
     if (layout.certificates().isPresent()) {
-      archive.add("tls", layout.certificates().get().of(node.node()), unused -> true);
+      archive.add("tls", layout.certificates().get().directoryOf(node.node()), unused -> true);
     }
     Path tar = directory.resolve(node.node() + ".tar");
     archive.writeTo(tar);

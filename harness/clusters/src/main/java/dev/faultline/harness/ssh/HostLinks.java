@@ -48,7 +48,7 @@ final class HostLinks implements ClusterLinks {
   private volatile HostRules rules;
 
   // Guarded by this.
-  private Map<Link, LinkState> shaped = Map.of();
+  private Map<Link, LinkState> appliedStates = Map.of();
   private CompletableFuture<?> lastEdit = CompletableFuture.completedFuture(null);
 
   /**
@@ -66,7 +66,7 @@ final class HostLinks implements ClusterLinks {
   }
 
   @Override
-  public Map<String, InetSocketAddress> dialledBy(String node) {
+  public Map<String, InetSocketAddress> peerAddressesFor(String node) {
     return new LinkedHashMap<>(peers);
   }
 
@@ -76,15 +76,16 @@ final class HostLinks implements ClusterLinks {
    */
   @Override
   public synchronized CompletionStage<Long> shape(Map<Link, LinkState> states) {
-    Map<Link, LinkState> before = shaped;
-    Map<Link, LinkState> wanted = new LinkedHashMap<>(states);
-    shaped = wanted;
-    return edit(() -> observePorts(wanted).thenCompose(next -> apply(next, before, wanted)));
+    Map<Link, LinkState> before = appliedStates;
+    Map<Link, LinkState> desired = new LinkedHashMap<>(states);
+    appliedStates = desired;
+    return enqueueEdit(
+        () -> observePorts(desired).thenCompose(next -> apply(next, before, desired)));
   }
 
   /** Finds ports that a node has opened in addition to the assigned ones, such as Erlang's. */
-  private CompletableFuture<HostRules> observePorts(Map<Link, LinkState> wanted) {
-    if (wanted.values().stream().allMatch(LinkState.HEALTHY::equals)) {
+  private CompletableFuture<HostRules> observePorts(Map<Link, LinkState> desired) {
+    if (desired.values().stream().allMatch(LinkState.HEALTHY::equals)) {
       return CompletableFuture.completedFuture(rules);
     }
     Map<String, List<String>> ports = new ConcurrentHashMap<>();
@@ -96,42 +97,43 @@ final class HostLinks implements ClusterLinks {
                 .completeOnTimeout("", PORTS_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenAccept(reply ->
                     ports.put(node, Splitter.on(' ').omitEmptyStrings().splitToList(reply)))));
-    return all(replies).thenApply(unused -> rules.observing(ports));
+    return allOf(replies).thenApply(unused -> rules.withObservedPorts(ports));
   }
 
   /** Sends requests only to the hosts whose rules change. */
   private CompletableFuture<Void> apply(
-      HostRules next, Map<Link, LinkState> before, Map<Link, LinkState> wanted) {
+      HostRules next, Map<Link, LinkState> before, Map<Link, LinkState> desired) {
     HostRules previous = rules;
     rules = next;
     List<CompletableFuture<?>> replies = new ArrayList<>();
     hosts.forEach((node, host) -> {
-      List<String> filter = next.filter(host.table(), node, wanted, healed(node, before, wanted));
-      if (!filter.equals(previous.filter(host.table(), node, before, Set.of()))) {
+      List<String> filter =
+          next.filterRequest(host.table(), node, desired, healedPeers(node, before, desired));
+      if (!filter.equals(previous.filterRequest(host.table(), node, before, Set.of()))) {
         replies.add(send(host, filter));
       }
-      List<String> shape = next.shape(node, wanted);
-      if (!shape.equals(previous.shape(node, before))) {
+      List<String> shape = next.shapeRequest(node, desired);
+      if (!shape.equals(previous.shapeRequest(node, before))) {
         replies.add(send(host, shape));
       }
     });
-    return all(replies);
+    return allOf(replies);
   }
 
   /** Installs the current rules again on a host that has rebooted. */
   synchronized void restore(String node) {
-    Map<Link, LinkState> wanted = shaped;
+    Map<Link, LinkState> desired = appliedStates;
     SshHost host = host(node);
     var unused =
-        edit(() ->
-            all(
+        enqueueEdit(() ->
+            allOf(
                 List.of(
-                    send(host, rules.filter(host.table(), node, wanted, Set.of())),
-                    send(host, rules.shape(node, wanted)))));
+                    send(host, rules.filterRequest(host.table(), node, desired, Set.of())),
+                    send(host, rules.shapeRequest(node, desired)))));
   }
 
   /** Starts {@code change} when the previous one has finished or failed. */
-  private CompletionStage<Long> edit(Supplier<CompletableFuture<Void>> change) {
+  private CompletionStage<Long> enqueueEdit(Supplier<CompletableFuture<Void>> change) {
     CompletableFuture<Void> edit =
         lastEdit.handle((unused, unused2) -> change).thenCompose(Supplier::get);
     lastEdit = edit;
@@ -142,16 +144,16 @@ final class HostLinks implements ClusterLinks {
     return host.request(request.toArray(String[]::new));
   }
 
-  private static CompletableFuture<Void> all(List<CompletableFuture<?>> replies) {
+  private static CompletableFuture<Void> allOf(List<CompletableFuture<?>> replies) {
     return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new));
   }
 
   /** Returns the peers whose links to or from {@code node} are no longer cut. */
-  private static Set<String> healed(
-      String node, Map<Link, LinkState> before, Map<Link, LinkState> now) {
+  private static Set<String> healedPeers(
+      String node, Map<Link, LinkState> before, Map<Link, LinkState> after) {
     Set<String> healed = new LinkedHashSet<>();
     before.forEach((link, state) -> {
-      if (state.cut() && !now.getOrDefault(link, LinkState.HEALTHY).cut()) {
+      if (state.cut() && !after.getOrDefault(link, LinkState.HEALTHY).cut()) {
         if (link.to().equals(node)) {
           healed.add(link.from());
         } else if (link.from().equals(node)) {
@@ -188,28 +190,28 @@ final class HostLinks implements ClusterLinks {
               Integer.toString(packets),
               Integer.toString(payloadBytes / packets),
               PING_TIMEOUT_SECONDS)
-          .thenApply(reply -> nanos(reply, peer, TimeUnit.MILLISECONDS.toNanos(1)));
+          .thenApply(reply -> parseRoundTripNanos(reply, peer, TimeUnit.MILLISECONDS.toNanos(1)));
     }
     return host(link.from())
         .request(
             "probe_port",
             address,
             Integer.toString(peer.getPort()),
-            Long.toString(PROBE_TIMEOUT_SECONDS + latency(link).toSeconds()))
-        .thenApply(reply -> nanos(reply, peer, TimeUnit.MILLISECONDS.toNanos(10)));
+            Long.toString(PROBE_TIMEOUT_SECONDS + maxRoundTripDelay(link).toSeconds()))
+        .thenApply(reply -> parseRoundTripNanos(reply, peer, TimeUnit.MILLISECONDS.toNanos(10)));
   }
 
   /** Returns the longest round trip that the injected delays can cause. */
-  private synchronized Duration latency(Link link) {
+  private synchronized Duration maxRoundTripDelay(Link link) {
     Duration sum = Duration.ZERO;
     for (Link direction : List.of(link, link.reverse())) {
-      LinkState state = shaped.getOrDefault(direction, LinkState.HEALTHY);
+      LinkState state = appliedStates.getOrDefault(direction, LinkState.HEALTHY);
       sum = sum.plus(state.latency()).plus(state.jitter());
     }
     return sum;
   }
 
-  private static long nanos(String reply, InetSocketAddress peer, long unitNanos) {
+  private static long parseRoundTripNanos(String reply, InetSocketAddress peer, long unitNanos) {
     if (reply.matches("\\d+")) {
       return Long.parseLong(reply) * unitNanos;
     }

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class HostNode implements ClusterNode {
 
   /** How long it may take to notice that a host has stopped responding. */
-  private static final long NOTICED_WITHIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long DISCONNECT_DETECTION_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final long COPIED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long COPY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** Uploads the initial files of a node that starts with an empty disk; returns its command. */
@@ -46,42 +46,42 @@ final class HostNode implements ClusterNode {
   private final Setup setup;
 
   /** The node's data directory on the host. */
-  private final String data;
+  private final String dataDirectory;
 
   /** Null if the run has no disk faults. */
   private final @Nullable HostDisk disk;
 
   /** The local copies of the node's log and assertions. The remote files have the same names. */
-  private final List<Path> copies;
+  private final List<Path> localCopies;
 
-  private final Map<Path, HostFiles.Follower> following = new ConcurrentHashMap<>();
+  private final Map<Path, HostFiles.RemoteTail> tails = new ConcurrentHashMap<>();
   private final ClusterEvents events;
   private final boolean clockMayBeSet;
   private Launch launch;
-  private volatile Life life = new Life(() -> false);
-  private volatile AllowedExit allowed = AllowedExit.NONE;
-  private volatile long mightEndNanos = System.nanoTime() - NOTICED_WITHIN_NANOS;
+  private volatile Incarnation incarnation = new Incarnation(() -> false);
+  private volatile AllowedExit allowedExit = AllowedExit.NONE;
+  private volatile long exitLastAllowedNanos = System.nanoTime() - DISCONNECT_DETECTION_NANOS;
 
   /** One incarnation of the node, from a start to the next exit. */
-  private static final class Life {
+  private static final class Incarnation {
 
     /** Whether its exit was requested or has already been reported. */
-    private boolean isSettled;
+    private boolean isExitHandled;
 
     private final BooleanSupplier diskCausedExit;
 
-    Life(BooleanSupplier diskCausedExit) {
+    Incarnation(BooleanSupplier diskCausedExit) {
       this.diskCausedExit = diskCausedExit;
     }
 
-    synchronized boolean settle() {
-      boolean wasSettled = isSettled;
-      isSettled = true;
-      return !wasSettled;
+    synchronized boolean markExitHandled() {
+      boolean wasHandled = isExitHandled;
+      isExitHandled = true;
+      return !wasHandled;
     }
 
-    synchronized boolean isSettled() {
-      return isSettled;
+    synchronized boolean isExitHandled() {
+      return isExitHandled;
     }
   }
 
@@ -103,11 +103,11 @@ final class HostNode implements ClusterNode {
       throws IOException {
     this.name = node.node();
     this.clientPort = node.client().getPort();
-    this.data = node.dataDirectory();
+    this.dataDirectory = node.dataDirectory();
     this.disk = disk;
     this.host = host;
     this.setup = setup;
-    this.copies =
+    this.localCopies =
         List.of(
             output.directory().resolve("node.log"),
             output.assertions(),
@@ -122,7 +122,7 @@ final class HostNode implements ClusterNode {
   public void start() throws IOException {
     List<String> argv = new ArrayList<>(List.of("start_node", "env", "--"));
     launch
-        .with(ProgramOutput.ofNode(host.directory()))
+        .with(ProgramOutput.nodeEnvironment(host.directory()))
         .environment()
         .forEach((key, value) -> argv.add(key + "=" + value));
     if (launch.words().getFirst().contains("=")) {
@@ -131,23 +131,23 @@ final class HostNode implements ClusterNode {
     }
     argv.addAll(launch.words());
     host.awaitConnection();
-    follow();
+    startTails();
     rotateAssertions();
-    Life last = life;
-    Life next = new Life(disk == null ? () -> false : disk.onNodeStart());
-    String ended = host.call(argv.toArray(String[]::new));
+    Incarnation last = incarnation;
+    Incarnation next = new Incarnation(disk == null ? () -> false : disk.onNodeStart());
+    String previousExit = host.call(argv.toArray(String[]::new));
     // If the node was already running, its current incarnation continues.
-    if (!ended.equals("running")) {
-      life = next;
-      exited(last, ended);
+    if (!previousExit.equals("running")) {
+      incarnation = next;
+      reportExit(last, previousExit);
     }
   }
 
-  private void follow() throws IOException {
-    for (Path copy : copies) {
-      HostFiles.Follower current = following.get(copy);
+  private void startTails() throws IOException {
+    for (Path copy : localCopies) {
+      HostFiles.RemoteTail current = tails.get(copy);
       if (current == null || !current.isActive()) {
-        following.put(copy, host.files().follow(nameOf(copy), copy));
+        tails.put(copy, host.files().follow(nameOf(copy), copy));
       }
     }
   }
@@ -157,14 +157,14 @@ final class HostNode implements ClusterNode {
    * next incarnation cannot truncate what has not been copied yet.
    */
   private void rotateAssertions() throws IOException {
-    for (Path copy : copies.subList(1, copies.size())) {
+    for (Path copy : localCopies.subList(1, localCopies.size())) {
       long size = Long.parseLong(host.call("file_size", nameOf(copy)));
       if (size > 0 && !List.of("running", "paused").contains(host.call("node_state"))) {
-        await(copy, size);
-        Objects.requireNonNull(following.remove(copy)).stop();
+        awaitCopied(copy, size);
+        Objects.requireNonNull(tails.remove(copy)).stop();
         ProgramOutput.rotate(copy);
         host.call("renew_file", nameOf(copy));
-        follow();
+        startTails();
       }
     }
   }
@@ -174,45 +174,46 @@ final class HostNode implements ClusterNode {
   }
 
   /** Reports an unexpected exit once, unless a disk fault caused it. */
-  private void exited(Life of, String code) {
+  private void reportExit(Incarnation exitedIncarnation, String code) {
     if (!code.isEmpty()
-        && !allowed.includes(Integer.parseInt(code))
-        && of.settle()
-        && !of.diskCausedExit.getAsBoolean()) {
+        && !allowedExit.includes(Integer.parseInt(code))
+        && exitedIncarnation.markExitHandled()
+        && !exitedIncarnation.diskCausedExit.getAsBoolean()) {
       events.exited(new NodeExit(name, Integer.parseInt(code)));
     }
   }
 
   /** Sends a heartbeat. The reply is handled asynchronously because that may query the disk. */
   void heartbeat() {
-    Life current = life;
+    Incarnation current = incarnation;
     var unused =
         host.request("heartbeat", Integer.toString(clientPort))
-            .thenAcceptAsync(code -> exited(current, code));
+            .thenAcceptAsync(code -> reportExit(current, code));
   }
 
   /** Returns whether a custom fault may be rebooting the host. */
-  boolean mayRestart() {
-    return allowed != AllowedExit.NONE || System.nanoTime() - mightEndNanos < NOTICED_WITHIN_NANOS;
+  boolean mayBeRebooting() {
+    return allowedExit != AllowedExit.NONE
+        || System.nanoTime() - exitLastAllowedNanos < DISCONNECT_DETECTION_NANOS;
   }
 
   /**
    * Returns whether the host is disconnected and may be rebooting, in which case the node is down.
    */
   private boolean isDown() {
-    return !host.isConnected() && mayRestart();
+    return !host.isConnected() && mayBeRebooting();
   }
 
   @Override
   public void kill() throws IOException {
-    Life current = life;
+    Incarnation current = incarnation;
     if (!isDown()) {
-      exited(current, host.call("kill_node"));
+      reportExit(current, host.call("kill_node"));
       if (disk != null) {
         disk.onNodeExit();
       }
     }
-    current.settle();
+    current.markExitHandled();
   }
 
   @Override
@@ -230,12 +231,14 @@ final class HostNode implements ClusterNode {
     if (isDown()) {
       return NodeCondition.DOWN;
     }
-    String seen = host.call("node_state");
-    return switch (seen) {
+    String state = host.call("node_state");
+    return switch (state) {
       case "running" -> NodeCondition.RUNNING;
       case "paused" -> NodeCondition.PAUSED;
       default ->
-          life.isSettled() || allowed != AllowedExit.NONE || life.diskCausedExit.getAsBoolean()
+          incarnation.isExitHandled()
+                  || allowedExit != AllowedExit.NONE
+                  || incarnation.diskCausedExit.getAsBoolean()
               ? NodeCondition.DOWN
               : NodeCondition.EXITED;
     };
@@ -247,8 +250,8 @@ final class HostNode implements ClusterNode {
   }
 
   @Override
-  public DiskState tryDisk() throws IOException {
-    return Objects.requireNonNull(disk, "the run has no disk faults").tryOut();
+  public DiskState probeDisk() throws IOException {
+    return Objects.requireNonNull(disk, "the run has no disk faults").probe();
   }
 
   @Override
@@ -275,9 +278,12 @@ final class HostNode implements ClusterNode {
   public ClockReading readClock() throws IOException {
     long requestedNanos = System.nanoTime();
     Duration ahead = Duration.ofNanos(Long.parseLong(host.call("clock_offset")));
-    long halfNanos = (System.nanoTime() - requestedNanos) / 2;
+    long halfRoundTripNanos = (System.nanoTime() - requestedNanos) / 2;
     return new ClockReading(
-        requestedNanos + halfNanos, halfNanos, requestedNanos + halfNanos, ahead);
+        requestedNanos + halfRoundTripNanos,
+        halfRoundTripNanos,
+        requestedNanos + halfRoundTripNanos,
+        ahead);
   }
 
   @Override
@@ -290,24 +296,24 @@ final class HostNode implements ClusterNode {
    * noticed only afterwards.
    */
   @Override
-  public void mayEnd(AllowedExit exits) throws IOException {
-    if (exits.compareTo(allowed) < 0 && condition() == NodeCondition.DOWN) {
-      life.settle();
+  public void setAllowedExit(AllowedExit exits) throws IOException {
+    if (exits.compareTo(allowedExit) < 0 && condition() == NodeCondition.DOWN) {
+      incarnation.markExitHandled();
     }
-    if (allowed != AllowedExit.NONE) {
-      mightEndNanos = System.nanoTime();
+    if (allowedExit != AllowedExit.NONE) {
+      exitLastAllowedNanos = System.nanoTime();
     }
-    allowed = exits;
+    allowedExit = exits;
   }
 
   @Override
   public void erase() throws IOException {
-    Life current = life;
-    exited(current, host.call("erase_data", data));
+    Incarnation current = incarnation;
+    reportExit(current, host.call("erase_data", dataDirectory));
     if (disk != null) {
       disk.erase();
     }
-    current.settle();
+    current.markExitHandled();
   }
 
   @Override
@@ -320,18 +326,18 @@ final class HostNode implements ClusterNode {
   }
 
   @Override
-  public void end() throws IOException {
-    life.settle();
+  public void shutDown() throws IOException {
+    incarnation.markExitHandled();
     host.call("stop_node");
-    for (Map.Entry<Path, HostFiles.Follower> each : following.entrySet()) {
-      await(each.getKey(), Long.parseLong(host.call("file_size", nameOf(each.getKey()))));
+    for (Map.Entry<Path, HostFiles.RemoteTail> each : tails.entrySet()) {
+      awaitCopied(each.getKey(), Long.parseLong(host.call("file_size", nameOf(each.getKey()))));
       each.getValue().stop();
     }
   }
 
-  private static void await(Path copy, long bytes) throws IOException {
-    long giveUp = System.nanoTime() + COPIED_WITHIN_NANOS;
-    while (Files.size(copy) < bytes && System.nanoTime() - giveUp < 0) {
+  private static void awaitCopied(Path copy, long bytes) throws IOException {
+    long deadlineNanos = System.nanoTime() + COPY_TIMEOUT_NANOS;
+    while (Files.size(copy) < bytes && System.nanoTime() - deadlineNanos < 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NANOS);
     }
   }

@@ -22,14 +22,17 @@ import java.util.stream.Stream;
  * of their nodes. SSH and other services on the hosts are not affected.
  *
  * @param addresses the address of each node's host
- * @param assigned the ports that Faultline has assigned, which are the same on all hosts
- * @param observed the ports on which each node was seen to listen, in the form {@code tcp/4369}
+ * @param assignedPorts the ports that Faultline has assigned, which are the same on all hosts
+ * @param observedPorts the ports on which each node was seen to listen, in the form {@code
+ *     tcp/4369}
  */
 record HostRules(
-    Map<String, String> addresses, Set<Integer> assigned, Map<String, List<String>> observed) {
+    Map<String, String> addresses,
+    Set<Integer> assignedPorts,
+    Map<String, List<String>> observedPorts) {
 
   /** A queue length that a test never fills, so that netem drops nothing. */
-  private static final String QUEUE = "limit 100000";
+  private static final String QUEUE_LIMIT = "limit 100000";
 
   /** Setting any rate makes netem keep packets in order. Otherwise jitter would reorder them. */
   private static final String UNLIMITED_RATE = "rate 100gbit";
@@ -48,14 +51,14 @@ record HostRules(
   }
 
   /** Returns these rules with new observations. A node that is down keeps its earlier ports. */
-  HostRules observing(Map<String, List<String>> ports) {
-    Map<String, List<String>> all = new LinkedHashMap<>(observed);
+  HostRules withObservedPorts(Map<String, List<String>> ports) {
+    Map<String, List<String>> all = new LinkedHashMap<>(observedPorts);
     ports.forEach((node, seen) -> {
       if (!seen.isEmpty()) {
         all.put(node, seen);
       }
     });
-    return new HostRules(addresses, assigned, all);
+    return new HostRules(addresses, assignedPorts, all);
   }
 
   private String address(String node) {
@@ -64,8 +67,8 @@ record HostRules(
 
   private Set<Integer> ports(String node, Protocol protocol) {
     return Stream.concat(
-            assigned.stream(),
-            observed.getOrDefault(node, List.of()).stream()
+            assignedPorts.stream(),
+            observedPorts.getOrDefault(node, List.of()).stream()
                 .filter(port -> port.matches(protocol.keyword + "/\\d{1,5}"))
                 .map(port -> Integer.parseInt(port.substring(port.indexOf('/') + 1))))
         .collect(ImmutableSortedSet.toImmutableSortedSet(Integer::compare));
@@ -76,7 +79,7 @@ record HostRules(
    *
    * @param healed the peers whose connections with the node are to be reset
    */
-  List<String> filter(
+  List<String> filterRequest(
       String table, String node, Map<Link, LinkState> states, Collection<String> healed) {
     List<String> commands = new ArrayList<>();
     commands.add("add table inet %1$s; delete table inet %1$s".formatted(table));
@@ -90,7 +93,7 @@ record HostRules(
     List<String> request = new ArrayList<>(List.of("filter", String.join("; ", commands)));
     for (String peer : healed) {
       request.add(address(peer));
-      request.add(String.join(" ", outgoing(node, peer, Protocol.TCP)));
+      request.add(String.join(" ", outgoingPortMatches(node, peer, Protocol.TCP)));
     }
     return request;
   }
@@ -110,24 +113,24 @@ record HostRules(
                   + Math.max(1, Math.round(state.stallProbability() * 1000))
                   + " drop";
       for (Protocol protocol : Protocol.values()) {
-        String ours = set(ports(node, protocol));
-        String theirs = set(ports(link.from(), protocol));
+        String localPorts = nftSet(ports(node, protocol));
+        String peerPorts = nftSet(ports(link.from(), protocol));
         // No packet matches both rules, so a lossy link draws one random number per packet.
-        rules.add("%s %s dport %s %s".formatted(from, protocol.keyword, ours, drop));
+        rules.add("%s %s dport %s %s".formatted(from, protocol.keyword, localPorts, drop));
         rules.add(
             "%1$s %2$s dport != %3$s %2$s sport %4$s %5$s"
-                .formatted(from, protocol.keyword, ours, theirs, drop));
+                .formatted(from, protocol.keyword, localPorts, peerPorts, drop));
       }
     });
     return rules;
   }
 
-  private static String set(Set<Integer> ports) {
+  private static String nftSet(Set<Integer> ports) {
     return ports.stream().map(String::valueOf).collect(Collectors.joining(", ", "{ ", " }"));
   }
 
   /** Returns the ports that identify what {@code node} sends to {@code peer}. */
-  private Set<String> outgoing(String node, String peer, Protocol protocol) {
+  private Set<String> outgoingPortMatches(String node, String peer, Protocol protocol) {
     Set<String> ports = new LinkedHashSet<>();
     ports(node, protocol).forEach(port -> ports.add("sport:" + port));
     ports(peer, protocol).forEach(port -> ports.add("dport:" + port));
@@ -135,7 +138,7 @@ record HostRules(
   }
 
   /** Returns the request that replaces the delays and bandwidth limits of {@code node}'s host. */
-  List<String> shape(String node, Map<Link, LinkState> states) {
+  List<String> shapeRequest(String node, Map<Link, LinkState> states) {
     List<String> request = new ArrayList<>(List.of("shape"));
     states.forEach((link, state) -> {
       boolean isLimited = state.bytesPerSecond() > 0;
@@ -144,14 +147,14 @@ record HostRules(
         request.add(
             "%s delay %sus %sus %s"
                 .formatted(
-                    QUEUE,
+                    QUEUE_LIMIT,
                     state.latency().toNanos() / 1_000,
                     state.jitter().toNanos() / 1_000,
                     isLimited ? "rate " + state.bytesPerSecond() * 8 + "bit" : UNLIMITED_RATE));
         request.add(
             Stream.of(Protocol.values())
                 .flatMap(protocol ->
-                    outgoing(node, link.to(), protocol).stream()
+                    outgoingPortMatches(node, link.to(), protocol).stream()
                         .map(port -> protocol.number + ":" + port))
                 .collect(Collectors.joining(" ")));
       }

@@ -11,9 +11,9 @@ import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLayout.NodeCertificates;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.cluster.DirectLinks;
-import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.ThreadedCluster;
 import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.system.NodeAddresses;
@@ -47,7 +47,7 @@ public final class SshCluster implements Closeable {
   private final SshSettings settings;
   private final ClusterEvents events;
   private final Path directory;
-  private final Set<Capability> needs;
+  private final Set<Capability> requiredCapabilities;
   private final SshHosts hosts;
   private final Map<String, HostNode> nodes = new ConcurrentHashMap<>();
   private final ScheduledExecutorService heartbeats =
@@ -56,9 +56,12 @@ public final class SshCluster implements Closeable {
   private volatile @Nullable ClusterLinks links;
 
   private SshCluster(
-      ClusterLayout layout, SshSettings settings, Set<Capability> needs, ClusterEvents events) {
+      ClusterLayout layout,
+      SshSettings settings,
+      Set<Capability> requiredCapabilities,
+      ClusterEvents events) {
     this.layout = layout;
-    this.needs = needs;
+    this.requiredCapabilities = requiredCapabilities;
     this.hosts = new SshHosts(layout.nodes());
     this.settings = settings;
     this.events = events;
@@ -68,25 +71,25 @@ public final class SshCluster implements Closeable {
   /**
    * Connects to all hosts and uploads what the nodes need. Does not start the nodes.
    *
-   * @param needs the capabilities that the fault plan requires
-   * @param run the run's unique id
+   * @param requiredCapabilities the capabilities that the fault plan requires
+   * @param runId the run's unique id
    * @param random chooses ports; should differ from run to run
    * @throws EnvironmentException if a host is unreachable or unsuitable; the hosts are cleaned up
    */
   public static ManagedCluster create(
       ClusterLayout layout,
       SshSettings settings,
-      Set<Capability> needs,
-      String run,
+      Set<Capability> requiredCapabilities,
+      String runId,
       RandomGenerator random,
       ClusterEvents events)
       throws IOException, EnvironmentException {
-    SshCluster made = new SshCluster(layout, settings, needs, events);
+    SshCluster cluster = new SshCluster(layout, settings, requiredCapabilities, events);
     try {
-      return made.setUp(run, random);
+      return cluster.setUp(runId, random);
     } catch (IOException | EnvironmentException | RuntimeException e) {
       try {
-        made.close();
+        cluster.close();
       } catch (IOException unreachable) {
         e.addSuppressed(unreachable);
       }
@@ -94,35 +97,37 @@ public final class SshCluster implements Closeable {
     }
   }
 
-  private ManagedCluster setUp(String run, RandomGenerator random)
+  private ManagedCluster setUp(String runId, RandomGenerator random)
       throws IOException, EnvironmentException {
     Files.createDirectories(directory);
-    HostLaunches launches = HostLaunches.of(layout, settings, directory, SshHost.directoryOf(run));
+    HostLaunches launches =
+        HostLaunches.of(layout, settings, directory, SshHost.directoryOf(runId));
     checkLocally(launches);
     var unused = heartbeats.scheduleAtFixedRate(this::heartbeat, 1, 1, TimeUnit.SECONDS);
     List<String> names = settings.hosts();
     events.progress("connecting to " + String.join(", ", names));
-    hosts.connect(node -> connect(node, names.get(layout.nodes().indexOf(node)), run));
+    hosts.connect(node -> connect(node, names.get(layout.nodes().indexOf(node)), runId));
     HostFacts facts =
         new HostFacts(
-            hosts.each(node -> hosts.of(node).facts()),
+            hosts.runOnAll(node -> hosts.of(node).facts()),
             Maps.toMap(layout.nodes(), node -> hosts.of(node).name()),
             random);
     if (layout.links() == LinkBackend.PACKETS) {
-      facts.checkLinks(needs);
+      facts.checkLinks(requiredCapabilities);
     }
-    if (needs.contains(Capability.CLOCK_SET)) {
+    if (requiredCapabilities.contains(Capability.CLOCK_SET)) {
       facts.checkClocks(HostFacts.localKernel());
       claimClocks();
     }
-    Map<String, String> swept = hosts.each(node -> hosts.of(node).call("sweep"));
-    swept.forEach((node, left) -> {
-      if (!left.isEmpty()) {
+    Map<String, String> swept = hosts.runOnAll(node -> hosts.of(node).call("sweep"));
+    swept.forEach((node, leftovers) -> {
+      if (!leftovers.isEmpty()) {
         events.progress("cleaned up after an interrupted run on " + hosts.of(node).name());
       }
     });
-    if (needs.contains(Capability.SLOW) || needs.contains(Capability.BANDWIDTH)) {
-      facts.checkShaping(hosts.each(node -> hosts.of(node).call(facts.shapingRequest(node))));
+    if (requiredCapabilities.contains(Capability.SLOW)
+        || requiredCapabilities.contains(Capability.BANDWIDTH)) {
+      facts.checkShaping(hosts.runOnAll(node -> hosts.of(node).call(facts.shapingRequest(node))));
     }
     return install(addresses(facts), facts, launches);
   }
@@ -134,15 +139,16 @@ public final class SshCluster implements Closeable {
       throw new EnvironmentException(
           "cannot read the SSH configuration " + config.get(), "Check the value of --ssh-config.");
     }
-    NodeAddresses placeholder = FirstStart.nowhere(layout.system(), layout.nodes());
-    launches.plan(
+    NodeAddresses placeholder =
+        NodeProvisioning.placeholderAddresses(layout.system(), layout.nodes());
+    launches.registerUploads(
         layout.certificates().isPresent() ? placeholder.withTls(TlsFiles.in("tls")) : placeholder);
     var unused = launches.files().collect();
   }
 
   private void claimClocks() throws EnvironmentException {
     for (Map.Entry<String, String> other :
-        hosts.each(node -> hosts.of(node).call("claim_clock")).entrySet()) {
+        hosts.runOnAll(node -> hosts.of(node).call("claim_clock")).entrySet()) {
       if (!other.getValue().isEmpty()) {
         throw new EnvironmentException(
             "refusing --set-clocks: another run is setting the clock of %s (%s)"
@@ -154,10 +160,10 @@ public final class SshCluster implements Closeable {
         "clock faults will affect every process on " + String.join(", ", settings.hosts()));
   }
 
-  private SshHost connect(String node, String name, String run) throws EnvironmentException {
+  private SshHost connect(String node, String name, String runId) throws EnvironmentException {
     SshCommand ssh = new SshCommand(directory, node, name, settings);
     try {
-      return new SshHost(ssh, run, new ConnectionListener(node));
+      return new SshHost(ssh, runId, new ConnectionListener(node));
     } catch (IOException e) {
       throw new EnvironmentException(
           "cannot use host %s: %s".formatted(name, e.getMessage()),
@@ -176,29 +182,29 @@ public final class SshCluster implements Closeable {
     }
 
     @Override
-    public boolean mayRestart() {
-      HostNode there = nodes.get(node);
-      return there != null && there.mayRestart();
+    public boolean mayBeRebooting() {
+      HostNode hostNode = nodes.get(node);
+      return hostNode != null && hostNode.mayBeRebooting();
     }
 
     @Override
-    public void restarted() {
+    public void onRebooted() {
       if (links instanceof HostLinks filtered) {
         filtered.restore(node);
       }
     }
 
     @Override
-    public void lost(String why) {
-      events.lost(why);
+    public void onConnectionLost(String reason) {
+      events.lost(reason);
     }
   }
 
   private void heartbeat() {
     hosts.forEach((node, host) -> {
-      HostNode there = nodes.get(node);
-      if (there != null) {
-        there.heartbeat();
+      HostNode hostNode = nodes.get(node);
+      if (hostNode != null) {
+        hostNode.heartbeat();
       } else {
         var unused = host.request("heartbeat");
       }
@@ -207,44 +213,44 @@ public final class SshCluster implements Closeable {
 
   /** Gives all nodes the same ports, which are free on each host. */
   private Map<String, NodeAddresses> addresses(HostFacts facts) throws IOException {
-    Map<String, InetSocketAddress> clients = facts.addresses();
-    Map<String, InetSocketAddress> peers = facts.addresses();
-    Map<String, InetSocketAddress> metrics = facts.addresses();
+    Map<String, InetSocketAddress> clients = facts.assignAddresses();
+    Map<String, InetSocketAddress> peers = facts.assignAddresses();
+    Map<String, InetSocketAddress> metrics = facts.assignAddresses();
     Map<String, Integer> ports = new LinkedHashMap<>();
-    Map<String, Map<String, Integer>> more =
-        FirstStart.morePorts(
+    Map<String, Map<String, Integer>> extraPorts =
+        NodeProvisioning.allocateExtraPorts(
             layout.system(),
             layout.nodes(),
-            (port, unused) -> ports.computeIfAbsent(port, unused2 -> facts.port()));
-    ClusterLinks made =
+            (port, unused) -> ports.computeIfAbsent(port, unused2 -> facts.assignPort()));
+    ClusterLinks createdLinks =
         layout.links() == LinkBackend.PACKETS
             ? new HostLinks(hosts.all(), peers, facts.assignedPorts())
             : new DirectLinks(layout.system(), peers);
-    links = made;
+    links = createdLinks;
     Map<String, NodeAddresses> byNode = new LinkedHashMap<>();
     for (String node : layout.nodes()) {
       InetSocketAddress client = Objects.requireNonNull(clients.get(node));
-      NodeAddresses plain =
+      NodeAddresses withoutTls =
           new NodeAddresses(
                   node,
                   client,
                   Objects.requireNonNull(peers.get(node)),
                   Objects.requireNonNull(metrics.get(node)),
                   client,
-                  made.dialledBy(node),
+                  createdLinks.peerAddressesFor(node),
                   Optional.empty(),
                   hosts.of(node).directory()
                       + "/"
                       + node
-                      + (layout.disksCanFail() ? NodeDisk.SUFFIX : ""),
+                      + (layout.disksCanFail() ? NodeDisk.MOUNT_POINT_SUFFIX : ""),
                   clients)
-              .withMorePorts(more);
+              .withMorePorts(extraPorts);
       NodeCertificates certificates = layout.certificates().orElse(null);
       byNode.put(
           node,
           certificates == null
-              ? plain
-              : certificates.handTo(plain, hosts.of(node).directory() + "/tls"));
+              ? withoutTls
+              : certificates.issueTo(withoutTls, hosts.of(node).directory() + "/tls"));
     }
     return byNode;
   }
@@ -253,14 +259,14 @@ public final class SshCluster implements Closeable {
       Map<String, NodeAddresses> byNode, HostFacts facts, HostLaunches launches)
       throws IOException, EnvironmentException {
     for (NodeAddresses node : byNode.values()) {
-      launches.plan(node);
+      launches.registerUploads(node);
     }
     UploadedFiles.Upload upload = launches.files().collect();
     facts.checkArchitectures(upload.architectures());
     upload.listing().forEach(events::progress);
     Path archive = directory.resolve("files.tar");
     upload.archive().writeTo(archive);
-    hosts.each(node -> {
+    hosts.runOnAll(node -> {
       hosts.of(node).files().unpack(archive);
       NodeAddresses addresses = Objects.requireNonNull(byNode.get(node));
       nodes.put(
@@ -269,10 +275,10 @@ public final class SshCluster implements Closeable {
               addresses,
               hosts.of(node),
               launches.setup(hosts.of(node), addresses),
-              launches.disk(hosts.of(node), node),
+              launches.mountDisk(hosts.of(node), node),
               layout.output(node),
               events,
-              needs.contains(Capability.CLOCK_SET)));
+              requiredCapabilities.contains(Capability.CLOCK_SET)));
       return node;
     });
     Map<String, HostNode> inOrder = new LinkedHashMap<>();
@@ -294,9 +300,9 @@ public final class SshCluster implements Closeable {
   @Override
   public void close() throws IOException {
     heartbeats.shutdownNow(); // A host that misses the request below cleans up on its own.
-    try (Closer all = Closer.create()) {
-      all.register(() -> FileTree.delete(directory));
-      all.register(hosts);
+    try (Closer closer = Closer.create()) {
+      closer.register(() -> FileTree.delete(directory));
+      closer.register(hosts);
     }
   }
 }

@@ -56,7 +56,7 @@ record SshCommand(Path directory, String node, String host, SshSettings settings
                 "-o",
                 "ServerAliveCountMax=5"),
             command)
-        .redirectError(errors().toFile());
+        .redirectError(errorFile().toFile());
   }
 
   /** Prepares a long-lived command on the master's connection. */
@@ -99,14 +99,14 @@ record SshCommand(Path directory, String node, String host, SshSettings settings
     return name;
   }
 
-  private Path errors() {
+  private Path errorFile() {
     return directory.resolve(node + ".errors");
   }
 
   /** Returns the last line of the master's standard error. */
   String lastError() {
     try {
-      return lastLine(new String(Files.readAllBytes(errors()), StandardCharsets.UTF_8));
+      return lastLine(new String(Files.readAllBytes(errorFile()), StandardCharsets.UTF_8));
     } catch (IOException e) {
       return e.toString();
     }

@@ -31,13 +31,13 @@ final class SshHost implements Closeable {
   interface Listener {
 
     /** Returns whether a fault may be rebooting the host, so that reconnecting is worthwhile. */
-    boolean mayRestart();
+    boolean mayBeRebooting();
 
     /** Called when the host is back after a reboot. */
-    void restarted();
+    void onRebooted();
 
     /** Called when the connection is lost for good. The host's watchdog then cleans up. */
-    void lost(String why);
+    void onConnectionLost(String reason);
   }
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
@@ -52,7 +52,7 @@ final class SshHost implements Closeable {
   private final String directory;
   private final String table;
   private final Listener listener;
-  private final AtomicInteger requests = new AtomicInteger();
+  private final AtomicInteger lastRequestId = new AtomicInteger();
   private final Map<String, CompletableFuture<String>> pendingRequests = new ConcurrentHashMap<>();
   private volatile Process master;
   private volatile boolean closing;
@@ -61,13 +61,13 @@ final class SshHost implements Closeable {
   /**
    * Connects, creates the run directory and starts {@code host.sh} in it.
    *
-   * @param run the run's unique id
+   * @param runId the run's unique id
    * @throws IOException with a message for the user; nothing is left on the host in that case
    */
-  SshHost(SshCommand ssh, String run, Listener listener) throws IOException {
+  SshHost(SshCommand ssh, String runId, Listener listener) throws IOException {
     this.ssh = ssh;
-    this.directory = directoryOf(run);
-    this.table = "faultline_" + Integer.toHexString(run.hashCode());
+    this.directory = directoryOf(runId);
+    this.table = "faultline_" + Integer.toHexString(runId.hashCode());
     this.listener = listener;
     // The file "guard" is written first, so that no other run takes the directory for abandoned.
     this.master =
@@ -85,13 +85,13 @@ final class SshHost implements Closeable {
                         directory
                             + " already exists, probably because two host names refer to the same"
                             + " machine"),
-                    serve()));
-    listen(master);
+                    serveCommand()));
+    startResponseReader(master);
   }
 
   /** Returns the run directory on each host. */
-  static String directoryOf(String run) {
-    return "/var/tmp/faultline-" + run;
+  static String directoryOf(String runId) {
+    return "/var/tmp/faultline-" + runId;
   }
 
   private static String script() throws IOException {
@@ -100,7 +100,7 @@ final class SshHost implements Closeable {
     }
   }
 
-  private String serve() {
+  private String serveCommand() {
     return "exec sh " + SshCommand.quoted(directory + "/host.sh") + " serve " + table;
   }
 
@@ -137,7 +137,7 @@ final class SshHost implements Closeable {
     return table;
   }
 
-  private void listen(Process process) {
+  private void startResponseReader(Process process) {
     Thread.ofPlatform().daemon().name("ssh-" + ssh.node()).start(() -> readResponses(process));
   }
 
@@ -145,26 +145,28 @@ final class SshHost implements Closeable {
     try (BufferedReader in = process.inputReader()) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         String[] parts = line.split(" ", 3);
-        CompletableFuture<String> answer = pendingRequests.remove(parts[0]);
-        if (answer != null && parts.length > 2) {
+        CompletableFuture<String> response = pendingRequests.remove(parts[0]);
+        if (response != null && parts.length > 2) {
           if (parts[1].equals("0")) {
-            answer.complete(parts[2].strip());
+            response.complete(parts[2].strip());
           } else {
-            answer.completeExceptionally(new IOException(name() + ": " + parts[2].strip()));
+            response.completeExceptionally(new IOException(name() + ": " + parts[2].strip()));
           }
         }
       }
     } catch (IOException unused) {
       // Handled like the end of the stream.
     }
-    pendingRequests.values().forEach(answer -> answer.completeExceptionally(unreachable(null)));
+    pendingRequests
+        .values()
+        .forEach(response -> response.completeExceptionally(notConnectedError(null)));
     pendingRequests.clear();
     if (!closing) {
       reconnect();
     }
   }
 
-  private IOException unreachable(@Nullable Exception cause) {
+  private IOException notConnectedError(@Nullable Exception cause) {
     return new IOException("not connected to " + name(), cause);
   }
 
@@ -173,36 +175,42 @@ final class SshHost implements Closeable {
    * exists and has no watchdog, which is the case after a reboot.
    */
   private void reconnect() {
-    CompletableFuture<?> back = new CompletableFuture<>();
-    connected = back;
-    long giveUp = System.nanoTime() + (listener.mayRestart() ? REBOOT_TIMEOUT.toNanos() : 0);
-    String why = ssh.lastError();
-    while (!closing && System.nanoTime() - giveUp < 0) {
+    CompletableFuture<?> reconnected = new CompletableFuture<>();
+    connected = reconnected;
+    long deadlineNanos =
+        System.nanoTime() + (listener.mayBeRebooting() ? REBOOT_TIMEOUT.toNanos() : 0);
+    String reason = ssh.lastError();
+    while (!closing && System.nanoTime() - deadlineNanos < 0) {
       try {
         Process next =
-            ssh.master("umask 077; " + HostFiles.requireOwned(directory) + "; " + serve()).start();
+            ssh.master(
+                    "umask 077; "
+                        + HostFiles.ownershipCheckCommand(directory)
+                        + "; "
+                        + serveCommand())
+                .start();
         if (SshCommand.skipToReady(next.getInputStream()).isEmpty()) {
           master = next;
-          listen(next);
-          listener.restarted();
-          back.complete(null);
+          startResponseReader(next);
+          listener.onRebooted();
+          reconnected.complete(null);
           return;
         }
         if (next.waitFor() != SshCommand.CONNECTION_FAILED) {
           break;
         }
       } catch (IOException e) {
-        why = e.getMessage();
+        reason = e.getMessage();
         break;
       } catch (InterruptedException unused) {
         return;
       }
       LockSupport.parkNanos(RETRY_INTERVAL_NANOS);
     }
-    back.completeExceptionally(unreachable(null));
+    reconnected.completeExceptionally(notConnectedError(null));
     if (!closing) {
-      listener.lost(
-          "the connection to %s was lost, which stops its node: %s".formatted(name(), why));
+      listener.onConnectionLost(
+          "the connection to %s was lost, which stops its node: %s".formatted(name(), reason));
     }
   }
 
@@ -216,15 +224,15 @@ final class SshHost implements Closeable {
     try {
       connected.get(REBOOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException | InterruptedException e) {
-      throw unreachable(e);
+      throw notConnectedError(e);
     }
   }
 
   /** Calls a function of {@code host.sh}. Completes with its output. */
   CompletableFuture<String> request(String... argv) {
-    String id = Integer.toString(requests.incrementAndGet());
-    CompletableFuture<String> answer = new CompletableFuture<>();
-    pendingRequests.put(id, answer);
+    String id = Integer.toString(lastRequestId.incrementAndGet());
+    CompletableFuture<String> response = new CompletableFuture<>();
+    pendingRequests.put(id, response);
     String line =
         Arrays.stream(argv)
             .map(argument -> SshCommand.quoted(argument).replace("\n", "'\"$nl\"'"))
@@ -237,9 +245,9 @@ final class SshHost implements Closeable {
       }
     } catch (IOException e) {
       pendingRequests.remove(id);
-      return CompletableFuture.failedFuture(unreachable(e));
+      return CompletableFuture.failedFuture(notConnectedError(e));
     }
-    return answer.orTimeout(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    return response.orTimeout(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   /** Like {@link #request}, but waits for the output. */

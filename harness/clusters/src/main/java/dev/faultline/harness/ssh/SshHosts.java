@@ -29,27 +29,27 @@ final class SshHosts implements Closeable {
 
   /** A task that runs once for each node. */
   interface Task<T> {
-    T of(String node) throws IOException, EnvironmentException;
+    T run(String node) throws IOException, EnvironmentException;
   }
 
   /** Connects to all hosts. Even if this fails, {@link #close} closes those that were reached. */
-  void connect(Task<SshHost> connecting) throws EnvironmentException {
-    each(node -> {
-      SshHost host = connecting.of(node);
+  void connect(Task<SshHost> connector) throws EnvironmentException {
+    runOnAll(node -> {
+      SshHost host = connector.run(node);
       connected.put(node, host);
       return host;
     });
   }
 
   /** Runs {@code task} for all nodes in parallel, waits for all, and throws the first failure. */
-  <T> Map<String, T> each(Task<T> task) throws EnvironmentException {
-    Map<String, CompletableFuture<T>> begun = new LinkedHashMap<>();
+  <T> Map<String, T> runOnAll(Task<T> task) throws EnvironmentException {
+    Map<String, CompletableFuture<T>> futures = new LinkedHashMap<>();
     for (String node : nodes) {
       CompletableFuture<T> result = new CompletableFuture<>();
-      begun.put(node, result);
+      futures.put(node, result);
       workers.execute(() -> {
         try {
-          result.complete(task.of(node));
+          result.complete(task.run(node));
         } catch (IOException | EnvironmentException | RuntimeException e) {
           result.completeExceptionally(e);
         }
@@ -57,7 +57,7 @@ final class SshHosts implements Closeable {
     }
     Map<String, T> results = new LinkedHashMap<>();
     List<Throwable> failures = new ArrayList<>();
-    begun.forEach((node, result) ->
+    futures.forEach((node, result) ->
         result
             .handle((value, failure) ->
                 failure == null ? results.put(node, value) : failures.add(failure))
@@ -65,8 +65,8 @@ final class SshHosts implements Closeable {
     if (failures.isEmpty()) {
       return results;
     }
-    throw failures.getFirst() instanceof EnvironmentException explained
-        ? explained
+    throw failures.getFirst() instanceof EnvironmentException environmentError
+        ? environmentError
         : new EnvironmentException(
             String.valueOf(failures.getFirst().getMessage()),
             "Fix that and run again. Faultline removes its files from the hosts.",

@@ -48,7 +48,7 @@ final class UploadedFiles {
   private static final Pattern PATH_TEXT = Pattern.compile("[^\\s:;,='\"*?]*");
 
   /** Directories of the operating system and its packages, which hosts must have themselves. */
-  private static final Pattern INSTALLED =
+  private static final Pattern SYSTEM_PATH =
       Pattern.compile("/(usr|bin|sbin|lib\\w*|etc|opt|dev|proc|sys|run|snap|nix)(/.*)?");
 
   /** A file or directory that may be uploaded, and which of its contents go with it. */
@@ -63,7 +63,7 @@ final class UploadedFiles {
   /** The sources that nodes refer to, with their names on the hosts. */
   private final Map<Source, String> used = new LinkedHashMap<>();
 
-  private final Set<String> required = new LinkedHashSet<>();
+  private final Set<String> requiredOnHost = new LinkedHashSet<>();
   private final Set<String> notUploaded = new LinkedHashSet<>();
 
   /**
@@ -99,9 +99,9 @@ final class UploadedFiles {
     if (!new File(path).exists()) {
       return;
     }
-    Path normal = Path.of(path).normalize();
-    if (!INSTALLED.matcher(normal.toString()).matches()
-        && allowed.values().stream().noneMatch(source -> normal.startsWith(source.path()))) {
+    Path normalized = Path.of(path).normalize();
+    if (!SYSTEM_PATH.matcher(normalized.toString()).matches()
+        && allowed.values().stream().noneMatch(source -> normalized.startsWith(source.path()))) {
       allow(Path.of(path), file -> file.toString().endsWith(".jar") && !Files.isDirectory(file));
     }
   }
@@ -110,20 +110,20 @@ final class UploadedFiles {
   synchronized String rewrite(String text) {
     StringBuilder result = new StringBuilder();
     Matcher start = PATH_START.matcher(text);
-    int done = 0;
-    while (start.find(done)) {
-      result.append(text, done, start.start());
+    int position = 0;
+    while (start.find(position)) {
+      result.append(text, position, start.start());
       String rest = text.substring(start.start());
       String prefix =
           allowed.keySet().stream()
               .filter(path -> startsWithPath(rest, path))
               .max(Comparator.comparingInt(String::length))
               .orElse("");
-      String below = rest.startsWith("/", prefix.length()) ? pathText(rest, prefix.length()) : "";
-      result.append(prefix.isEmpty() ? leaveToHost(below) : upload(prefix, below));
-      done = start.start() + prefix.length() + below.length();
+      String subpath = rest.startsWith("/", prefix.length()) ? pathText(rest, prefix.length()) : "";
+      result.append(prefix.isEmpty() ? keepHostPath(subpath) : registerUpload(prefix, subpath));
+      position = start.start() + prefix.length() + subpath.length();
     }
-    return result.append(text, done, text.length()).toString();
+    return result.append(text, position, text.length()).toString();
   }
 
   private static String pathText(String text, int from) {
@@ -147,30 +147,30 @@ final class UploadedFiles {
     return pathText(text, path.length()).isEmpty();
   }
 
-  private String upload(String prefix, String below) {
+  private String registerUpload(String prefix, String subpath) {
     Source source = Objects.requireNonNull(allowed.get(prefix));
-    if (below.contains("/..")) {
-      Path normal = Path.of(source.path() + below).normalize();
-      if (!normal.startsWith(source.path())) {
-        return leaveToHost(normal + (below.endsWith("/") ? "/" : ""));
+    if (subpath.contains("/..")) {
+      Path normalized = Path.of(source.path() + subpath).normalize();
+      if (!normalized.startsWith(source.path())) {
+        return keepHostPath(normalized + (subpath.endsWith("/") ? "/" : ""));
       }
     }
     // Paths on the hosts need no quoting, wherever a node's script or configuration uses them.
-    String plain = String.valueOf(source.path().getFileName()).replaceAll("[^\\w.-]", "_");
-    used.putIfAbsent(source, used.size() + "-" + plain);
-    return target + "/" + used.get(source) + below;
+    String safeName = String.valueOf(source.path().getFileName()).replaceAll("[^\\w.-]", "_");
+    used.putIfAbsent(source, used.size() + "-" + safeName);
+    return target + "/" + used.get(source) + subpath;
   }
 
-  private String leaveToHost(String path) {
+  private String keepHostPath(String path) {
     if (path.length() > 1 && new File(path).exists()) {
-      (INSTALLED.matcher(path).matches() ? required : notUploaded).add(path);
+      (SYSTEM_PATH.matcher(path).matches() ? requiredOnHost : notUploaded).add(path);
     }
     return path;
   }
 
   /** Returns the installed files that nodes refer to, which each host must have. */
-  synchronized List<String> required() {
-    return List.copyOf(required);
+  synchronized List<String> requiredOnHost() {
+    return List.copyOf(requiredOnHost);
   }
 
   /**
@@ -203,7 +203,7 @@ final class UploadedFiles {
     Map<Path, Long> sizes = new LinkedHashMap<>();
     for (Map.Entry<Source, String> each : used.entrySet()) {
       Source source = each.getKey();
-      refuseHome(source.path());
+      rejectHomeDirectory(source.path());
       try {
         long bytes =
             archive.add(DIRECTORY + "/" + each.getValue(), source.path(), source.includes());
@@ -223,21 +223,21 @@ final class UploadedFiles {
               .formatted(
                   NumberText.bytes(archive.sizeBytes()),
                   NumberText.bytes(limitBytes),
-                  described(largest.getKey(), largest.getValue())),
+                  describe(largest.getKey(), largest.getValue())),
           "Keep only what nodes need in the system file's folder, install large programs on the"
               + " hosts, or raise the limit with "
               + LIMIT_VARIABLE
               + ".");
     }
     List<String> listing = new ArrayList<>();
-    sizes.forEach((path, bytes) -> listing.add("uploading " + described(path, bytes)));
+    sizes.forEach((path, bytes) -> listing.add("uploading " + describe(path, bytes)));
     Set<String> skipped = new LinkedHashSet<>(notUploaded);
     archive.outsideTargets().forEach(path -> skipped.add(path.toString()));
     skipped.forEach(path -> listing.add("not uploading " + path + "; nodes use the host's own"));
     return new Upload(archive, listing);
   }
 
-  private static void refuseHome(Path source) throws IOException, EnvironmentException {
+  private static void rejectHomeDirectory(Path source) throws IOException, EnvironmentException {
     File home = new File(System.getProperty("user.home"));
     if (home.exists() && home.toPath().toRealPath().startsWith(source.toRealPath())) {
       throw new EnvironmentException(
@@ -246,8 +246,8 @@ final class UploadedFiles {
     }
   }
 
-  private static String described(Path path, long bytes) {
-    return "%s (%s)".formatted(ShellCommand.portable(path), NumberText.bytes(bytes));
+  private static String describe(Path path, long bytes) {
+    return "%s (%s)".formatted(ShellCommand.portablePath(path), NumberText.bytes(bytes));
   }
 
   /** Reads {@code e_machine} from a little-endian ELF header. See elf(5). */

@@ -333,12 +333,12 @@ class ComposeFileTest {
   private static ComposeFile.Images images(String withCommands, String withPorts) {
     return new ComposeFile.Images() {
       @Override
-      public boolean haveCommands(Service service) {
+      public boolean hasTestCommands(Service service) {
         return service.image().reference().equals(withCommands);
       }
 
       @Override
-      public boolean openPorts(Service service) {
+      public boolean exposesPorts(Service service) {
         return service.image().reference().equals(withPorts);
       }
     };

@@ -204,8 +204,10 @@ class ComposeOracleIT {
           List.of(file.content(), file.uid(), "%04o".formatted(file.mode())));
     }
     ServiceNetwork network = service.network();
-    network.address().ifPresent(fixed -> add(facts, "address", Subnet.text(fixed.address())));
-    network.hosts().forEach(line -> add(facts, "host", line));
+    network
+        .address()
+        .ifPresent(fixed -> add(facts, "address", Subnet.formatAddress(fixed.address())));
+    network.extraHosts().forEach(line -> add(facts, "host", line));
     Map<String, String> sysctls = new TreeMap<>(network.sysctls());
     HostConfig host = applySettings(service, facts);
     sysctls.putAll(Objects.requireNonNullElse(host.getSysctls(), Map.of()));

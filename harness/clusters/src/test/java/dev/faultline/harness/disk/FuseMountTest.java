@@ -27,7 +27,7 @@ class FuseMountTest {
   @Test
   void aHelperThatHangsIsKilled() throws IOException {
     String helper = helper("exec /bin/sleep 86313");
-    assertThatThrownBy(() -> FuseMount.mountThrough(helper, directory, Duration.ofMillis(200)))
+    assertThatThrownBy(() -> FuseMount.mountWithHelper(helper, directory, Duration.ofMillis(200)))
         .hasMessageEndingWith("within 200ms");
     await()
         .until(() ->
@@ -40,7 +40,7 @@ class FuseMountTest {
   @Test
   void aHelperThatFailsIsNotWaitedFor() throws IOException {
     String helper = helper("exit 1");
-    assertThatThrownBy(() -> FuseMount.mountThrough(helper, directory, Duration.ofMinutes(5)))
+    assertThatThrownBy(() -> FuseMount.mountWithHelper(helper, directory, Duration.ofMinutes(5)))
         .hasMessageContaining("failed to mount");
   }
 }

@@ -10,6 +10,6 @@ class NodeDiskTest {
   /** A script that starts a node may change its directory first, as that of Redis does. */
   @Test
   void isFoundFromAnyDirectory() {
-    assertThat(NodeDisk.ofTheMachine(Path.of("results", "n1")).place()).isAbsolute();
+    assertThat(NodeDisk.plainDirectory(Path.of("results", "n1")).dataDirectory()).isAbsolute();
   }
 }

@@ -65,9 +65,9 @@ class LinkAgentTest {
   @Test
   void onlyWhoTakesAConnectionIsConnectedTo() throws IOException {
     answer("no refused");
-    assertThat(agent.connects(TARGET, PATIENCE)).isFalse();
+    assertThat(agent.canConnect(TARGET, PATIENCE)).isFalse();
     answer("ok 1234567");
-    assertThat(agent.connects(TARGET, PATIENCE)).isTrue();
+    assertThat(agent.canConnect(TARGET, PATIENCE)).isTrue();
   }
 
   @ParameterizedTest

@@ -18,7 +18,7 @@ class PacketFilterTest {
 
   @Test
   void aCutIsAPairInTheSetAndOneWayOnly() {
-    assertThat(filter.edits(Map.of(new Link("n1", "n2"), LinkState.CUT)))
+    assertThat(filter.nftCommands(Map.of(new Link("n1", "n2"), LinkState.CUT)))
         .contains("add element bridge faultline_1 cut { 10.9.8.11 . 10.9.8.12 }")
         .noneMatch(edit -> edit.contains("10.9.8.12 . 10.9.8.11"));
   }
@@ -26,7 +26,7 @@ class PacketFilterTest {
   @Test
   void lossDropsAShareOfALinksPackets() {
     assertThat(
-            filter.edits(
+            filter.nftCommands(
                 Map.of(
                     new Link("n2", "n1"),
                     LinkState.lossy(0.25, Duration.ofMillis(200), Duration.ZERO))))
@@ -37,7 +37,7 @@ class PacketFilterTest {
 
   @Test
   void everyChangeBeginsFromNothingSoThatAHealedLinkIsHealed() {
-    assertThat(filter.edits(Map.of()))
+    assertThat(filter.nftCommands(Map.of()))
         .containsExactly(
             "flush chain bridge faultline_1 links",
             "flush set bridge faultline_1 cut",

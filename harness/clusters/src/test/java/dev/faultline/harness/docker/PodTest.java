@@ -13,13 +13,13 @@ class PodTest {
 
   @Test
   void aPortThatIsPublishedIsReachedOnThisMachine() {
-    assertThat(pod(Map.of(2379, 20_001)).seenFromHere(2379))
+    assertThat(pod(Map.of(2379, 20_001)).externalAddress(2379))
         .isEqualTo(new InetSocketAddress(InetAddress.getLoopbackAddress(), 20_001));
   }
 
   @Test
   void anyOtherIsReachedAtTheContainersOwnAddress() {
-    assertThat(pod(Map.of()).seenFromHere(2379))
+    assertThat(pod(Map.of()).externalAddress(2379))
         .isEqualTo(new InetSocketAddress(InetAddresses.forString("10.200.1.11"), 2379));
   }
 

@@ -32,7 +32,7 @@ class KeySweeperTest {
 
   private final KeySweeper sweeper =
       new KeySweeper(
-          new KeySweeper.Systems() {
+          new KeySweeper.SystemLoader() {
             @Override
             public <T> T withSystem(
                 KeySweeper.SystemSource source, Function<SystemUnderTest, T> action) {

@@ -34,7 +34,7 @@ class OrphanSweeperTest {
     Process orphan = start("cat");
     Path ledger = ledger(deadOwner(), line(orphan, "n1"));
     assertThat(sweeper(directory).sweep()).containsExactly("n1 (process " + orphan.pid() + ")");
-    assertThat(ProcessTable.isGone(orphan.pid())).isTrue();
+    assertThat(ProcessTable.hasExited(orphan.pid())).isTrue();
     assertThat(ledger).doesNotExist();
   }
 
@@ -42,8 +42,8 @@ class OrphanSweeperTest {
   void leavesARunningHarnessAlone() throws Exception {
     Process child = start("cat");
     try (RunLedger ledger = RunLedger.open(directory, "mine")) {
-      String start = ProcessTable.start(child.pid()).orElseThrow();
-      ledger.note("process", Long.toString(child.pid()), start, "n1");
+      String start = ProcessTable.startTime(child.pid()).orElseThrow();
+      ledger.register("process", Long.toString(child.pid()), start, "n1");
       assertThat(sweeper(directory).sweep()).isEmpty();
       assertThat(child.isAlive()).isTrue();
     }
@@ -84,7 +84,7 @@ class OrphanSweeperTest {
   @Test
   void aLineBreakInANameDoesNotStartAnotherEntry() throws Exception {
     try (RunLedger ledger = RunLedger.open(directory, "mine")) {
-      ledger.note("disk", "/data\nprocess 1 1000 n1");
+      ledger.register("disk", "/data\nprocess 1 1000 n1");
       assertThat(Files.readAllLines(directory.resolve(ledger.id() + ".ledger"))).hasSize(2);
     }
   }
@@ -102,7 +102,7 @@ class OrphanSweeperTest {
     Process orphan = start("cat");
     ledger(deadOwner(), line(orphan, "n1"), "proce");
     assertThat(sweeper(directory).sweep()).hasSize(1);
-    assertThat(ProcessTable.isGone(orphan.pid())).isTrue();
+    assertThat(ProcessTable.hasExited(orphan.pid())).isTrue();
   }
 
   @Test
@@ -115,7 +115,7 @@ class OrphanSweeperTest {
             .sweep();
     assertThat(told)
         .containsExactly("n1 (process " + orphan.pid() + ")", "cleanup postponed: busy");
-    assertThat(ProcessTable.isGone(orphan.pid())).isTrue();
+    assertThat(ProcessTable.hasExited(orphan.pid())).isTrue();
     assertThat(ledger).exists();
   }
 
@@ -128,7 +128,7 @@ class OrphanSweeperTest {
     assertThatThrownBy(() -> new OrphanSweeper(directory, sweepers(failure)).sweep())
         .isInstanceOf(IOException.class)
         .hasMessageContaining("will not go");
-    assertThat(ProcessTable.isGone(orphan.pid())).isTrue();
+    assertThat(ProcessTable.hasExited(orphan.pid())).isTrue();
     assertThat(ledger).exists();
   }
 
@@ -173,7 +173,7 @@ class OrphanSweeperTest {
   }
 
   private static String line(Process process, String name) {
-    String start = ProcessTable.start(process.pid()).orElseThrow();
+    String start = ProcessTable.startTime(process.pid()).orElseThrow();
     return "process " + process.pid() + " " + start + " " + name;
   }
 

@@ -14,7 +14,7 @@ class ProcessTableTest {
 
   @Test
   void aProcessIsKnownByItsIdAndItsStart() {
-    String start = ProcessTable.start(SELF).orElseThrow();
+    String start = ProcessTable.startTime(SELF).orElseThrow();
     assertThat(ProcessTable.isAlive(List.of(Long.toString(SELF), start))).isTrue();
     assertThat(ProcessTable.isAlive(List.of(Long.toString(SELF), "1" + start))).isFalse();
     assertThat(ProcessTable.isAlive(List.of(Long.toString(SELF)))).isFalse();
@@ -25,7 +25,7 @@ class ProcessTableTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void theWallClockHasNoPartInIt() {
-    String start = ProcessTable.start(SELF).orElseThrow();
+    String start = ProcessTable.startTime(SELF).orElseThrow();
     Instant byTheClock = ProcessHandle.current().info().startInstant().orElseThrow();
     assertThat(start).doesNotContain(Long.toString(byTheClock.getEpochSecond())).contains("@");
     String otherBoot = start.substring(0, start.indexOf('@')) + "@another-boot";

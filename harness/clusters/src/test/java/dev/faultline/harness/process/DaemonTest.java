@@ -73,15 +73,16 @@ class DaemonTest {
   }
 
   private NodeProcess start(String name, String afterwards) throws IOException {
-    NodeProcess.Start start =
-        new NodeProcess.Start(Launch.of(List.of("sh", "-c", startDaemon(name) + afterwards)), null);
+    NodeProcess.StartConfig start =
+        new NodeProcess.StartConfig(
+            Launch.of(List.of("sh", "-c", startDaemon(name) + afterwards)), null);
     NodeProcess node =
         new NodeProcess(
             name,
             port,
             start,
             unused -> start,
-            NodeDisk.ofTheMachine(directory.resolve("data")),
+            NodeDisk.plainDirectory(directory.resolve("data")),
             directory.resolve(name + ".log"),
             ledger,
             exit::complete);
@@ -95,8 +96,8 @@ class DaemonTest {
     NodeProcess node = start("n1", "; exit 3");
     long daemon = daemon("n1");
     assertThat(exit.join()).isEqualTo(3);
-    node.end();
-    assertThat(ProcessTable.isGone(daemon)).isTrue();
+    node.shutDown();
+    assertThat(ProcessTable.hasExited(daemon)).isTrue();
   }
 
   @Test
@@ -111,7 +112,7 @@ class DaemonTest {
     node.resume();
     await().until(() -> node.condition() == NodeCondition.RUNNING);
     node.kill();
-    assertThat(ProcessTable.isGone(daemon)).isTrue();
+    assertThat(ProcessTable.hasExited(daemon)).isTrue();
     assertThat(node.condition()).isEqualTo(NodeCondition.DOWN);
     Files.delete(directory.resolve("n1"));
     node.start();
@@ -149,8 +150,8 @@ class DaemonTest {
     assertThat(ProcessTable.isStopped(own)).isTrue();
     assertThat(ProcessTable.isStopped(other)).isFalse();
     node.kill();
-    assertThat(ProcessTable.isGone(own)).isTrue();
-    assertThat(ProcessTable.isGone(other)).isFalse();
+    assertThat(ProcessTable.hasExited(own)).isTrue();
+    assertThat(ProcessTable.hasExited(other)).isFalse();
   }
 
   @Test
@@ -159,14 +160,14 @@ class DaemonTest {
         Files.writeString(directory.resolve("first_a"), "#!/bin/sh\n" + startDaemon("helper"));
     assertThat(script.toFile().setExecutable(true)).isTrue();
     long daemon;
-    try (CommandFolder commands =
-        new CommandFolder(directory, Map.of(), directory.resolve("logs"), ledger)) {
+    try (LocalCommandRunner commands =
+        new LocalCommandRunner(directory, Map.of(), directory.resolve("logs"), ledger)) {
       TestCommand command = TestCommand.of("", "first_a").orElseThrow();
-      commands.start(command, Map.of()).end().toCompletableFuture().join();
+      commands.start(command, Map.of()).onExit().toCompletableFuture().join();
       daemon = daemon("helper");
-      assertThat(ProcessTable.isGone(daemon)).isFalse();
+      assertThat(ProcessTable.hasExited(daemon)).isFalse();
     }
-    assertThat(ProcessTable.isGone(daemon)).isTrue();
+    assertThat(ProcessTable.hasExited(daemon)).isTrue();
   }
 
   @Test
@@ -185,8 +186,8 @@ class DaemonTest {
     Files.writeString(
         ledgers.resolve("1-crashed.ledger"), entries.replaceFirst("owner .*", "owner 1 0@earlier"));
     assertThat(sweeper.sweep()).containsExactly("n1 (process " + daemon + ")");
-    assertThat(ProcessTable.isGone(daemon)).isTrue();
-    assertThat(ProcessTable.isGone(service)).isFalse();
+    assertThat(ProcessTable.hasExited(daemon)).isTrue();
+    assertThat(ProcessTable.hasExited(service)).isFalse();
   }
 
   @Test

@@ -87,7 +87,7 @@ class NodeProcessTest {
 
     process.pause();
     process.kill();
-    assertThat(ProcessTable.isGone(cat.pid())).isTrue();
+    assertThat(ProcessTable.hasExited(cat.pid())).isTrue();
     assertThat(process.condition()).isEqualTo(NodeCondition.DOWN);
     assertThat(unaskedExits).isEmpty();
   }
@@ -99,8 +99,8 @@ class NodeProcessTest {
     ProcessHandle shell = ProcessHandle.of(process.pid().orElseThrow()).orElseThrow();
     ProcessHandle cat =
         await().until(() -> shell.descendants().findFirst(), Optional::isPresent).orElseThrow();
-    process.end();
-    assertThat(ProcessTable.isGone(cat.pid())).isTrue();
+    process.shutDown();
+    assertThat(ProcessTable.hasExited(cat.pid())).isTrue();
   }
 
   @Test
@@ -143,14 +143,14 @@ class NodeProcessTest {
     Files.createDirectories(data.resolve("member"));
     Files.writeString(data.resolve("member/log"), "what it had promised");
     NodeProcess process = process("sh", "-c", "exit 0");
-    process.mayEnd(AllowedExit.ORDERLY);
+    process.setAllowedExit(AllowedExit.ORDERLY);
     process.start();
     await().until(() -> process.condition() == NodeCondition.DOWN);
     process.erase();
     assertThat(data).isEmptyDirectory();
 
     process.join(List.of("n1", "n2"));
-    process.mayEnd(AllowedExit.NONE);
+    process.setAllowedExit(AllowedExit.NONE);
     await()
         .untilAsserted(
             () -> assertThat(directory.resolve("logs/node.log")).hasContent("joins [n1, n2]"));
@@ -161,7 +161,7 @@ class NodeProcessTest {
   @Test
   void anAbortDuringAMembershipChangeIsReported() throws IOException {
     NodeProcess process = process("sh", "-c", "ulimit -c 0; kill -ABRT $$");
-    process.mayEnd(AllowedExit.during(Set.of("member")));
+    process.setAllowedExit(AllowedExit.during(Set.of("member")));
     process.start();
     await().untilAsserted(() -> assertThat(unaskedExits).containsExactly(134));
     assertThat(AllowedExit.during(Set.of("member")).includes(1)).isTrue();
@@ -179,11 +179,11 @@ class NodeProcessTest {
         new NodeProcess(
             "n1",
             0,
-            new NodeProcess.Start(Launch.of(List.of(command)), null),
+            new NodeProcess.StartConfig(Launch.of(List.of(command)), null),
             members ->
-                new NodeProcess.Start(
+                new NodeProcess.StartConfig(
                     Launch.of(List.of("sh", "-c", "echo joins " + members + "; cat")), null),
-            NodeDisk.ofTheMachine(directory.resolve("data")),
+            NodeDisk.plainDirectory(directory.resolve("data")),
             directory.resolve("logs/node.log"),
             ledger,
             unaskedExits::add);

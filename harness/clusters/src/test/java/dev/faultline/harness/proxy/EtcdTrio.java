@@ -89,8 +89,8 @@ final class EtcdTrio implements AutoCloseable {
     }
     Map<Link, InetSocketAddress> dialled = links.create("", upstreams, Map.of());
     for (String node : NODES) {
-      SocksFront front =
-          new SocksFront(loopback(0), asked -> route(dialled, node, asked.getHostString()));
+      NodeSocksProxy front =
+          new NodeSocksProxy(loopback(0), asked -> route(dialled, node, asked.getHostString()));
       network.add(front);
       int peerPort = Objects.requireNonNull(peerPorts.get(node));
       processes.add(launch(node, peerPort, front.address().getPort()));

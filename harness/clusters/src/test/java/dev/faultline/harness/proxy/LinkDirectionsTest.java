@@ -151,7 +151,9 @@ class LinkDirectionsTest {
   void bandwidthAndSlicesHoldUpWhatIsLarge(boolean twoWay, Link dialledAs, boolean diallerSends)
       throws IOException {
     for (LinkState state :
-        new LinkState[] {LinkState.narrow(20_000), LinkState.sliced(100, Duration.ofMillis(5))}) {
+        new LinkState[] {
+          LinkState.throttled(20_000), LinkState.sliced(100, Duration.ofMillis(5))
+        }) {
       try (WiredNodes nodes = new WiredNodes(twoWay);
           Wire wire = nodes.dial(dialledAs)) {
         shape(nodes, Map.of(THERE, state));
@@ -175,7 +177,7 @@ class LinkDirectionsTest {
         LinkState.CUT
             .and(LinkState.slow(Duration.ofMillis(20), Duration.ofMillis(10)))
             .and(LinkState.lossy(0.3, Duration.ofMinutes(1), Duration.ofSeconds(2)))
-            .and(LinkState.narrow(50_000))
+            .and(LinkState.throttled(50_000))
             .and(LinkState.sliced(64, Duration.ofMillis(1)));
     try (WiredNodes nodes = new WiredNodes(twoWay)) {
       ToxiproxyClient client = new ToxiproxyClient(nodes.server.host(), nodes.server.port());

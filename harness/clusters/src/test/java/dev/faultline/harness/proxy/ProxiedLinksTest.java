@@ -44,7 +44,7 @@ class ProxiedLinksTest {
                 "127.0.0.1",
                 7);
         Socket client =
-            new Socket(new Proxy(Proxy.Type.SOCKS, links.socksOf("n1").orElseThrow()))) {
+            new Socket(new Proxy(Proxy.Type.SOCKS, links.socksProxyOf("n1").orElseThrow()))) {
       client.connect(other.getLocalSocketAddress());
       client.getOutputStream().write(42);
       try (Socket accepted = other.accept()) {
@@ -70,7 +70,7 @@ class ProxiedLinksTest {
       peers.put("n2", (InetSocketAddress) second.getLocalSocketAddress());
       try (ClusterLinks links = ProxiedLinks.create(system, peers, Map.of(), "127.0.0.1", 7)) {
         int port = second.getLocalPort();
-        assertThat(links.dialledBy("n1"))
+        assertThat(links.peerAddressesFor("n1"))
             .containsEntry("n2", InetSocketAddress.createUnresolved("n2", port));
         try (Socket client = new Socket(PeerNames.address(List.of("n1", "n2"), "n1", "n2"), port)) {
           client.getOutputStream().write(42);
@@ -90,8 +90,8 @@ class ProxiedLinksTest {
     peers.put("n2", new InetSocketAddress(InetAddress.getLoopbackAddress(), 4002));
     try (ClusterLinks links =
         ProxiedLinks.create(new EtcdSystem(), peers, Map.of(), "127.0.0.1", 7)) {
-      assertThat(links.dialledBy("n1")).isEqualTo(links.dialledBy("n2")).hasSize(2);
-      for (InetSocketAddress address : links.dialledBy("n1").values()) {
+      assertThat(links.peerAddressesFor("n1")).isEqualTo(links.peerAddressesFor("n2")).hasSize(2);
+      for (InetSocketAddress address : links.peerAddressesFor("n1").values()) {
         InetAddress literal = InetAddresses.forString(address.getHostString());
         assertThat(literal.isLoopbackAddress())
             .as("%s, for which Go uses no proxy", literal)

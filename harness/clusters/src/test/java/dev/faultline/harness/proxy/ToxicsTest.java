@@ -250,7 +250,7 @@ class ToxicsTest {
       socket =
           new Socket(
               InetAddress.getLoopbackAddress(),
-              HostAndPort.fromString(direct.shown().listen()).getPort());
+              HostAndPort.fromString(direct.toApiView().listen()).getPort());
       socket.setSoTimeout(PATIENCE_MILLIS);
       assertThat(roundTrip("hello")).isEqualTo("hello");
       loop.execute(() -> {

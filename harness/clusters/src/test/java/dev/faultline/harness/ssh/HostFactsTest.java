@@ -51,13 +51,13 @@ class HostFactsTest {
   @Test
   void allHostsHaveTheSamePort() {
     HostFacts facts = facts(host("10.0.0.1"));
-    List<InetSocketAddress> clients = List.copyOf(facts.addresses().values());
+    List<InetSocketAddress> clients = List.copyOf(facts.assignAddresses().values());
     assertThat(clients)
         .extracting(place -> place.getAddress().getHostAddress())
         .containsExactly("10.0.0.1", "10.0.0.2");
     int port = clients.getFirst().getPort();
     assertThat(clients).extracting(InetSocketAddress::getPort).containsOnly(port);
-    assertThat(facts.port()).isNotEqualTo(port);
+    assertThat(facts.assignPort()).isNotEqualTo(port);
   }
 
   @Test

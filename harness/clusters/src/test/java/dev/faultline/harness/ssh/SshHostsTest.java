@@ -18,7 +18,7 @@ class SshHostsTest {
     CompletableFuture<String> second = new CompletableFuture<>();
     try (SshHosts hosts = new SshHosts(List.of("n1", "n2"))) {
       assertThat(
-              hosts.each(
+              hosts.runOnAll(
                   node -> node.equals("n1") ? second.join() : "" + second.complete("after n2")))
           .containsExactly(Map.entry("n1", "after n2"), Map.entry("n2", "true"));
     }
@@ -29,7 +29,7 @@ class SshHostsTest {
     Set<String> ended = ConcurrentHashMap.newKeySet();
     try (SshHosts hosts = new SshHosts(List.of("n1", "n2", "n3"))) {
       assertThatThrownBy(() ->
-              hosts.each(node -> {
+              hosts.runOnAll(node -> {
                 ended.add(node);
                 if (!node.equals("n1")) {
                   throw new IOException(node + " is unreachable");

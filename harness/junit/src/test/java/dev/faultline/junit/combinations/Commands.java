@@ -166,7 +166,7 @@ final class Commands {
   private Map<String, String> options(Setup setup) {
     Map<String, String> options = parse(row.options);
     if (row != Row.COMPOSE || cluster != ClusterKind.DOCKER) { // A Compose file implies Docker.
-      options.put("cluster", cluster.word());
+      options.put("cluster", cluster.label());
     }
     options.put("name", "table" + SERIAL.incrementAndGet()); // Containers are named after the run.
     options.put(

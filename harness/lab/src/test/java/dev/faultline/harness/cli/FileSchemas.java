@@ -116,7 +116,7 @@ final class FileSchemas {
   private static ObjectNode rejectUnknownKeys(ObjectNode schema) {
     schema.putObject("if").putObject("not").putArray("required").add("plugin");
     Set<String> names = new LinkedHashSet<>(schema.get("properties").propertyNames());
-    Scenario.keys().forEach(key -> names.add(key.storedWord())); // The aliases of renamed keys.
+    Scenario.keys().forEach(key -> names.add(key.storedName())); // The aliases of renamed keys.
     names.forEach(schema.putObject("then").putObject("propertyNames").putArray("enum")::add);
     return schema;
   }

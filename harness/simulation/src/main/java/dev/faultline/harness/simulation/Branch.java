@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
  */
 public record Branch(Duration at, Seed seed) {
 
-  private static final String JOINT = "@";
+  private static final String SEPARATOR = "@";
 
   /**
    * Parses a branch such as {@code 6250ms@0x9e3779b97f4a7c15}.
@@ -28,53 +28,56 @@ public record Branch(Duration at, Seed seed) {
    * @throws dev.faultline.nemeses.PlanException if its time is not a valid duration
    */
   public static Branch parse(String text) {
-    int joint = text.indexOf(JOINT);
-    if (joint < 0) {
+    int separator = text.indexOf(SEPARATOR);
+    if (separator < 0) {
       throw new IllegalArgumentException(
           "'"
               + text
               + "' is not a valid branch; use a time and a seed, such as 6250ms@0x9e3779b97f4a7c15");
     }
     return new Branch(
-        HumanDuration.parse(text.substring(0, joint)), Seed.parse(text.substring(joint + 1)));
+        HumanDuration.parse(text.substring(0, separator)),
+        Seed.parse(text.substring(separator + 1)));
   }
 
   /** Returns the branch in the format that {@link #parse} accepts. */
   @Override
   public String toString() {
-    return HumanDuration.format(at) + JOINT + seed;
+    return HumanDuration.format(at) + SEPARATOR + seed;
   }
 
   /**
-   * Returns a generator that starts as {@code first}, and is reseeded at each of {@code branches}.
+   * Returns a generator that starts as {@code initial}, and is reseeded at each of {@code
+   * branches}.
    */
-  public static RandomGenerator along(
-      Scheduler scheduler, RandomGenerator first, List<Branch> branches) {
-    return branches.isEmpty() ? first : new Course(scheduler, first, branches);
+  public static RandomGenerator reseedingRandom(
+      Scheduler scheduler, RandomGenerator initial, List<Branch> branches) {
+    return branches.isEmpty() ? initial : new ReseedingRandom(scheduler, initial, branches);
   }
 
-  private static final class Course implements RandomGenerator {
+  private static final class ReseedingRandom implements RandomGenerator {
 
     private final Scheduler scheduler;
-    private final Queue<Branch> ahead = new ArrayDeque<>();
-    private RandomGenerator course;
+    private final Queue<Branch> pendingBranches = new ArrayDeque<>();
+    private RandomGenerator current;
     private long nextNanos;
 
-    Course(Scheduler scheduler, RandomGenerator first, List<Branch> branches) {
+    ReseedingRandom(Scheduler scheduler, RandomGenerator initial, List<Branch> branches) {
       this.scheduler = scheduler;
-      this.course = first;
-      branches.stream().sorted(Comparator.comparing(Branch::at)).forEach(ahead::add);
-      nextNanos = ahead.element().at().toNanos();
+      this.current = initial;
+      branches.stream().sorted(Comparator.comparing(Branch::at)).forEach(pendingBranches::add);
+      nextNanos = pendingBranches.element().at().toNanos();
     }
 
     /** Returns the next random value. All other methods derive their results from this one. */
     @Override
     public long nextLong() {
       while (scheduler.nowNanos() >= nextNanos) {
-        course = ahead.remove().seed().random();
-        nextNanos = ahead.isEmpty() ? Long.MAX_VALUE : ahead.element().at().toNanos();
+        current = pendingBranches.remove().seed().random();
+        nextNanos =
+            pendingBranches.isEmpty() ? Long.MAX_VALUE : pendingBranches.element().at().toNanos();
       }
-      return course.nextLong();
+      return current.nextLong();
     }
   }
 }

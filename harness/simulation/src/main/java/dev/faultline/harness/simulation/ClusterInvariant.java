@@ -1,12 +1,12 @@
 package dev.faultline.harness.simulation;
 
-import dev.faultline.harness.system.Promise;
+import dev.faultline.harness.system.SafetyInvariant;
 
 /**
  * Invariants and liveness properties that apply to every simulated system. The constants' names are
  * stored in findings, so they must not change.
  */
-public enum ClusterInvariant implements Promise {
+public enum ClusterInvariant implements SafetyInvariant {
   DAMAGE_NOTICED("a node begins only with what it has written (checksums)"),
   ALWAYS_DONE("a node is done at some time with whatever it begins"),
   MAJORITY_SERVES("a majority whose nodes reach each other serves (availability; Raft, section 2)");

@@ -26,50 +26,50 @@ import java.util.random.RandomGenerator;
  */
 final class ConcurrentReconfiguration {
 
-  private static final int MOST = 3;
+  private static final int MAX_OPERATORS = 3;
 
   /** One in this many membership changes adds a phantom member. */
-  private static final int STRANGER_ONE_IN = 3;
+  private static final int PHANTOM_MEMBER_ONE_IN = 3;
 
   private final List<String> nodes;
   private final Scheduler scheduler;
   private final RandomGenerator random;
-  private final long pauseNanos;
-  private final Runnable accident;
-  private final List<Operator> all = new ArrayList<>();
+  private final long maxDelayNanos;
+  private final Runnable pauseRandomNode;
+  private final List<Operator> operators = new ArrayList<>();
   private final Operator helper;
   private Runnable whenSettled = () -> {};
-  private boolean over;
+  private boolean isStopping;
 
   /**
    * Creates a random number of operators without starting them.
    *
    * @param memberships creates a stateful membership client for each operator; its argument says
    *     whether to add members as learners
-   * @param accident pauses a random machine temporarily
-   * @param pauseNanos the maximum delay between an operator's steps
+   * @param pauseRandomNode pauses a random machine temporarily
+   * @param maxDelayNanos the maximum delay between an operator's steps
    */
   ConcurrentReconfiguration(
       List<String> nodes,
       Function<Boolean, Membership> memberships,
-      Runnable accident,
+      Runnable pauseRandomNode,
       Scheduler scheduler,
       RandomGenerator random,
-      long pauseNanos) {
+      long maxDelayNanos) {
     this.nodes = nodes;
-    this.accident = accident;
+    this.pauseRandomNode = pauseRandomNode;
     this.scheduler = scheduler;
     this.random = random;
-    this.pauseNanos = pauseNanos;
-    int several = 1 + random.nextInt(MOST);
-    while (all.size() < several) {
-      all.add(new Operator(memberships.apply(random.nextBoolean())));
+    this.maxDelayNanos = maxDelayNanos;
+    int operatorCount = 1 + random.nextInt(MAX_OPERATORS);
+    while (operators.size() < operatorCount) {
+      operators.add(new Operator(memberships.apply(random.nextBoolean())));
     }
     helper = new Operator(memberships.apply(false));
   }
 
-  void begin() {
-    all.forEach(Operator::deploy);
+  void start() {
+    operators.forEach(Operator::startNextChange);
   }
 
   /**
@@ -77,39 +77,39 @@ final class ConcurrentReconfiguration {
    *
    * @param settled returns whether no other node is waiting to join; a phantom member may be
    *     blocking it
-   * @param then run when all nodes that the operators have removed are voters again
+   * @param onSettled run when all nodes that the operators have removed are voters again
    */
-  void end(BooleanSupplier settled, Runnable then) {
-    over = true;
-    whenSettled = then;
-    sendStrangersAway(settled);
+  void stop(BooleanSupplier settled, Runnable onSettled) {
+    isStopping = true;
+    whenSettled = onSettled;
+    removePhantomMembers(settled);
   }
 
   /**
    * Keeps removing phantom members until membership has settled, because a delayed request may
    * still add one.
    */
-  private void sendStrangersAway(BooleanSupplier settled) {
+  private void removePhantomMembers(BooleanSupplier settled) {
     if (!areIdle() || !settled.getAsBoolean()) {
-      for (String stranger : SimulatedSystem.STRANGERS) {
-        var unused = helper.remove(stranger);
+      for (String phantom : SimulatedSystem.PHANTOM_MEMBERS) {
+        var unused = helper.remove(phantom);
       }
-      scheduler.after(pauseNanos, () -> sendStrangersAway(settled));
+      scheduler.after(maxDelayNanos, () -> removePhantomMembers(settled));
     }
   }
 
   /** Returns whether an operator is currently removing or re-adding {@code node}. */
-  boolean areAt(String node) {
-    return all.stream().anyMatch(operator -> operator.at.equals(node));
+  boolean isChanging(String node) {
+    return operators.stream().anyMatch(operator -> operator.target.equals(node));
   }
 
   private boolean areIdle() {
-    return all.stream().allMatch(operator -> operator.at.isEmpty());
+    return operators.stream().allMatch(operator -> operator.target.isEmpty());
   }
 
   /** Removes {@code node} on behalf of another component, retrying until that succeeds. */
   CompletionStage<Void> remove(String node) {
-    return helper.untilDone(() -> helper.remove(node));
+    return helper.retryUntilSuccess(() -> helper.remove(node));
   }
 
   /**
@@ -118,22 +118,22 @@ final class ConcurrentReconfiguration {
    * only later. This method therefore first makes a dummy change as a barrier, since changes happen
    * one at a time.
    */
-  CompletionStage<Boolean> isGone(String node) {
-    String through = one(nodes.stream().filter(other -> !other.equals(node)).toList());
-    String stranger = SimulatedSystem.STRANGERS.getFirst();
+  CompletionStage<Boolean> isRemoved(String node) {
+    String viaNode = pickRandom(nodes.stream().filter(other -> !other.equals(node)).toList());
+    String phantom = SimulatedSystem.PHANTOM_MEMBERS.getFirst();
     Membership membership = helper.membership;
     return membership
-        .members(through)
+        .members(viaNode)
         .thenCompose(members ->
-            members.containsKey(stranger)
-                ? membership.remove(through, stranger)
-                : membership.add(through, stranger))
-        .thenCompose(unused -> membership.members(through))
+            members.containsKey(phantom)
+                ? membership.remove(viaNode, phantom)
+                : membership.add(viaNode, phantom))
+        .thenCompose(unused -> membership.members(viaNode))
         .handle((members, unused) -> members != null && !members.containsKey(node));
   }
 
-  private <T> T one(List<T> of) {
-    return of.get(random.nextInt(of.size()));
+  private <T> T pickRandom(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
   }
 
   private final class Operator {
@@ -141,64 +141,67 @@ final class ConcurrentReconfiguration {
     private final Membership membership;
 
     /** The node that this operator is replacing, or the empty string if none. */
-    private String at = "";
+    private String target = "";
 
     /** The node to which this operator sends requests until one fails. */
-    private String contact = one(nodes);
+    private String contact = pickRandom(nodes);
 
     Operator(Membership membership) {
       this.membership = membership;
     }
 
-    void deploy() {
-      at = "";
-      if (over) {
+    void startNextChange() {
+      target = "";
+      if (isStopping) {
         if (areIdle()) {
           whenSettled.run();
         }
         return;
       }
-      boolean isStranger = random.nextInt(STRANGER_ONE_IN) == 0;
-      at = one(isStranger ? SimulatedSystem.STRANGERS : nodes);
+      boolean isPhantom = random.nextInt(PHANTOM_MEMBER_ONE_IN) == 0;
+      target = pickRandom(isPhantom ? SimulatedSystem.PHANTOM_MEMBERS : nodes);
       var unused =
-          (isStranger ? visit(at) : replace(at))
-              .thenCompose(unused2 -> pause())
-              .thenRun(this::deploy);
+          (isPhantom ? addAndRemovePhantom(target) : replace(target))
+              .thenCompose(unused2 -> randomDelay())
+              .thenRun(this::startNextChange);
     }
 
-    private CompletionStage<Void> visit(String stranger) {
-      return add(stranger)
+    private CompletionStage<Void> addAndRemovePhantom(String phantom) {
+      return add(phantom)
           .handle((unused, unused2) -> null)
-          .thenCompose(unused -> pause())
-          .thenCompose(unused -> promote(stranger))
+          .thenCompose(unused -> randomDelay())
+          .thenCompose(unused -> promote(phantom))
           .handle((unused, unused2) -> null)
-          .thenCompose(unused -> untilDone(() -> remove(stranger)));
+          .thenCompose(unused -> retryUntilSuccess(() -> remove(phantom)));
     }
 
     private CompletionStage<Void> replace(String node) {
-      return untilDone(() -> remove(node))
-          .thenCompose(unused -> untilDone(() -> add(node)))
-          .thenCompose(unused -> untilDone(() -> promote(node)));
+      return retryUntilSuccess(() -> remove(node))
+          .thenCompose(unused -> retryUntilSuccess(() -> add(node)))
+          .thenCompose(unused -> retryUntilSuccess(() -> promote(node)));
     }
 
     private CompletionStage<Void> remove(String node) {
       return requestChange(
           node,
           isMember -> isMember,
-          through -> {
-            if (!over && at.equals(node) && nodes.contains(node) && random.nextBoolean()) {
-              accident.run();
+          viaNode -> {
+            if (!isStopping
+                && target.equals(node)
+                && nodes.contains(node)
+                && random.nextBoolean()) {
+              pauseRandomNode.run();
             }
-            return membership.remove(through, node);
+            return membership.remove(viaNode, node);
           });
     }
 
     private CompletionStage<Void> add(String node) {
-      return requestChange(node, isMember -> !isMember, through -> membership.add(through, node));
+      return requestChange(node, isMember -> !isMember, viaNode -> membership.add(viaNode, node));
     }
 
     private CompletionStage<Void> promote(String node) {
-      return requestChange(node, unused -> true, through -> membership.promote(through, node));
+      return requestChange(node, unused -> true, viaNode -> membership.promote(viaNode, node));
     }
 
     /**
@@ -214,7 +217,8 @@ final class ConcurrentReconfiguration {
               isNeeded.test(members.containsKey(node))
                   ? requestViaAny(first, request)
                   : CompletableFuture.completedFuture(null))
-          .whenComplete((unused, failure) -> contact = failure == null ? contact : one(nodes));
+          .whenComplete(
+              (unused, failure) -> contact = failure == null ? contact : pickRandom(nodes));
     }
 
     /**
@@ -227,22 +231,23 @@ final class ConcurrentReconfiguration {
       if (random.nextBoolean()) {
         return first;
       }
-      CompletionStage<Void> second = request.apply(one(nodes));
+      CompletionStage<Void> second = request.apply(pickRandom(nodes));
       return first
           .exceptionallyCompose(unused -> second)
           .acceptEither(second.exceptionallyCompose(unused -> first), unused -> {});
     }
 
-    CompletionStage<Void> untilDone(Supplier<CompletionStage<Void>> attempt) {
+    CompletionStage<Void> retryUntilSuccess(Supplier<CompletionStage<Void>> attempt) {
       return attempt
           .get()
-          .exceptionallyCompose(unused -> pause().thenCompose(unused2 -> untilDone(attempt)));
+          .exceptionallyCompose(
+              unused -> randomDelay().thenCompose(unused2 -> retryUntilSuccess(attempt)));
     }
 
-    private CompletionStage<Void> pause() {
-      CompletableFuture<Void> passed = new CompletableFuture<>();
-      scheduler.after(random.nextLong(pauseNanos), () -> passed.complete(null));
-      return passed;
+    private CompletionStage<Void> randomDelay() {
+      CompletableFuture<Void> elapsed = new CompletableFuture<>();
+      scheduler.after(random.nextLong(maxDelayNanos), () -> elapsed.complete(null));
+      return elapsed;
     }
   }
 }

@@ -18,30 +18,30 @@ import org.jspecify.annotations.Nullable;
 final class CoveragePoints {
 
   /** The maximum interval between two coverage points that count as a pair. */
-  private static final long TOGETHER_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long PAIR_WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final class Point {
     private final String name;
-    private final int number;
+    private final int index;
     private long count;
     private long lastNanos;
 
     /** The numbers of the coverage points that this one has closely followed. */
-    private final BitSet followed = new BitSet();
+    private final BitSet predecessors = new BitSet();
 
-    private Point(String name, int number) {
+    private Point(String name, int index) {
       this.name = name;
-      this.number = number;
+      this.index = index;
     }
   }
 
   private final Map<String, Point> byName = new HashMap<>();
   private final List<Point> inOrder = new ArrayList<>();
-  private final SortedMap<String, Long> combinations = new TreeMap<>();
+  private final SortedMap<String, Long> pairFirstSeenNanos = new TreeMap<>();
   private @Nullable Point last;
 
   /** Records that a coverage point has been reached. */
-  void reached(String name, long nowNanos) {
+  void recordHit(String name, long nowNanos) {
     Point point = byName.get(name);
     if (point == null) {
       point = new Point(name, inOrder.size());
@@ -49,13 +49,13 @@ final class CoveragePoints {
       inOrder.add(point);
     }
     // If the same point repeats, its pairs with all other points were recorded last time.
-    List<Point> before = point == last ? List.of(point) : inOrder;
-    for (Point earlier : before) {
-      if (nowNanos - earlier.lastNanos <= TOGETHER_NANOS
+    List<Point> candidates = point == last ? List.of(point) : inOrder;
+    for (Point earlier : candidates) {
+      if (nowNanos - earlier.lastNanos <= PAIR_WINDOW_NANOS
           && earlier.count > 0
-          && !point.followed.get(earlier.number)) {
-        point.followed.set(earlier.number);
-        combinations.put(earlier.name + ", then " + name, nowNanos);
+          && !point.predecessors.get(earlier.index)) {
+        point.predecessors.set(earlier.index);
+        pairFirstSeenNanos.put(earlier.name + ", then " + name, nowNanos);
       }
     }
     point.count++;
@@ -71,7 +71,7 @@ final class CoveragePoints {
   }
 
   /** Returns the time, in nanoseconds, at which each pair first occurred. */
-  SortedMap<String, Long> combinations() {
-    return Collections.unmodifiableSortedMap(combinations);
+  SortedMap<String, Long> pairFirstSeenNanos() {
+    return Collections.unmodifiableSortedMap(pairFirstSeenNanos);
   }
 }

@@ -19,23 +19,23 @@ final class CrashAfterWrite {
 
     private static final long serialVersionUID = 1;
 
-    private PowerFailure(String after) {
-      super("loses its power right after this: " + after, null, false, false);
+    private PowerFailure(String change) {
+      super("loses its power right after this: " + change, null, false, false);
     }
   }
 
   /** The number of changes of one kind after which the probability of a power failure is halved. */
-  private static final double FEW = 10;
+  private static final double HALVING_CHANGE_COUNT = 10;
 
   /**
    * The probability that each other node also loses power. One value is chosen at random per
    * failure.
    */
-  private static final double[] OTHERS_TOO = {0, 0.5, 1};
+  private static final double[] SPREAD_PROBABILITIES = {0, 0.5, 1};
 
   private final SimulatedCluster cluster;
   private final RandomGenerator random;
-  private final Map<String, Integer> changes = new HashMap<>(); // Never iterated.
+  private final Map<String, Integer> changeCounts = new HashMap<>(); // Never iterated.
 
   CrashAfterWrite(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -46,24 +46,27 @@ final class CrashAfterWrite {
    * Called after a file change, and may throw a PowerFailure. {@code kind} identifies the operation
    * and the kind of file.
    */
-  void changed(String kind, SimulatorFaultRates world) {
-    int before = changes.merge(kind, 1, Integer::sum) - 1;
-    if (random.nextDouble() < world.rate(SimulatorFault.CRASH_AFTER_WRITE) / (1 + before / FEW)) {
+  void onFileChange(String kind, SimulatorFaultRates faultRates) {
+    int earlierCount = changeCounts.merge(kind, 1, Integer::sum) - 1;
+    if (random.nextDouble()
+        < faultRates.rate(SimulatorFault.CRASH_AFTER_WRITE)
+            / (1 + earlierCount / HALVING_CHANGE_COUNT)) {
       throw new PowerFailure(kind);
     }
   }
 
   /** Crashes and restarts {@code host}, whose power has failed, and possibly other hosts too. */
-  void strike(SimulatedHost host, PowerFailure failure) {
-    host.struck(String.valueOf(failure.getMessage()));
-    double share = OTHERS_TOO[random.nextInt(OTHERS_TOO.length)];
-    List<SimulatedHost> hit =
+  void cutPower(SimulatedHost host, PowerFailure failure) {
+    host.traceFault(String.valueOf(failure.getMessage()));
+    double spreadProbability = SPREAD_PROBABILITIES[random.nextInt(SPREAD_PROBABILITIES.length)];
+    List<SimulatedHost> affected =
         cluster.hosts().stream()
             .filter(each ->
                 each == host
-                    || (each.condition() == NodeCondition.RUNNING && random.nextDouble() < share))
+                    || (each.condition() == NodeCondition.RUNNING
+                        && random.nextDouble() < spreadProbability))
             .toList();
-    hit.forEach(each -> each.crash(NodeCondition.DOWN));
-    hit.forEach(SimulatedHost::start);
+    affected.forEach(each -> each.crash(NodeCondition.DOWN));
+    affected.forEach(SimulatedHost::start);
   }
 }

@@ -17,19 +17,19 @@ final class ElectionEntropy {
   private static final long TIE_WINDOW_NANOS = Duration.ofMillis(50).toNanos();
 
   private long windowEndNanos;
-  private boolean tie;
-  private long last;
+  private boolean isTie;
+  private long lastValue;
 
   /** Returns 64 random bits, or the previous value again during a tie. */
   long next(long nowNanos, RandomGenerator random, SimulatorFaultRates rates) {
-    if (tie && nowNanos < windowEndNanos) {
-      return last;
+    if (isTie && nowNanos < windowEndNanos) {
+      return lastValue;
     }
     if (nowNanos >= windowEndNanos) {
       windowEndNanos = nowNanos + TIE_WINDOW_NANOS;
-      tie = rates.occurs(SimulatorFault.SPLIT_VOTES, random);
+      isTie = rates.occurs(SimulatorFault.SPLIT_VOTES, random);
     }
-    last = random.nextLong();
-    return last;
+    lastValue = random.nextLong();
+    return lastValue;
   }
 }

@@ -34,59 +34,63 @@ final class HostConnection implements SimulatedConnection {
   @Override
   public <A> CompletionStage<A> call(
       Function<SimulatedNode, CompletionStage<A>> request, Duration timeout) {
-    Answer<A> answer = submit(request);
-    answer.deadline =
+    PendingResponse<A> response = submit(request);
+    response.deadline =
         scheduler.after(
             timeout.toNanos(),
-            () -> StageFailure.fail(answer, new OverdueException("no answer in time")));
-    return answer;
+            () -> StageFailure.fail(response, new OverdueException("no answer in time")));
+    return response;
   }
 
   @Override
-  public void later(Duration delay, Runnable task) {
+  public void schedule(Duration delay, Runnable task) {
     var unused = scheduler.after(delay.toNanos(), task);
   }
 
   /** Like {@link #call}, but without a timeout. */
-  <A> Answer<A> submit(Function<SimulatedNode, CompletionStage<A>> request) {
-    Answer<A> answer = new Answer<>();
-    delivery.accept(() -> arrive(request, answer));
-    return answer;
+  <A> PendingResponse<A> submit(Function<SimulatedNode, CompletionStage<A>> request) {
+    PendingResponse<A> response = new PendingResponse<>();
+    delivery.accept(() -> handleRequest(request, response));
+    return response;
   }
 
-  private <A> void arrive(Function<SimulatedNode, CompletionStage<A>> request, Answer<A> answer) {
+  private <A> void handleRequest(
+      Function<SimulatedNode, CompletionStage<A>> request, PendingResponse<A> response) {
     if (host.isUnplugged()) {
       return; // The packets are dropped silently.
     }
     if (host.node() == null) {
-      back(() -> answer.end(null, new UnreachableException("connection refused", false)));
+      sendToClient(
+          () -> response.finish(null, new UnreachableException("connection refused", false)));
       return;
     }
-    Runnable hangUp =
-        () -> back(() -> answer.end(null, new UnreachableException("connection reset", true)));
-    host.whenGone(hangUp);
-    host.let(() ->
+    Runnable resetConnection =
+        () ->
+            sendToClient(
+                () -> response.finish(null, new UnreachableException("connection reset", true)));
+    host.addCrashListener(resetConnection);
+    host.enqueue(() ->
         request
             .apply(Objects.requireNonNull(host.node()))
             .whenComplete((result, failure) ->
-                host.emit(() -> {
-                  host.forget(hangUp);
-                  back(() -> answer.end(result, failure));
+                host.runAfterDiskIdle(() -> {
+                  host.removeCrashListener(resetConnection);
+                  sendToClient(() -> response.finish(result, failure));
                 })));
   }
 
-  private void back(Runnable arrival) {
+  private void sendToClient(Runnable arrival) {
     if (!host.isUnplugged()) {
       delivery.accept(arrival);
     }
   }
 
   /** A client's pending response, with an optional deadline. */
-  static final class Answer<A> extends CompletableFuture<A> {
+  static final class PendingResponse<A> extends CompletableFuture<A> {
 
     private Scheduler.@Nullable Timer deadline;
 
-    private void end(@Nullable A result, @Nullable Throwable failure) {
+    private void finish(@Nullable A result, @Nullable Throwable failure) {
       if (deadline != null) {
         deadline.cancel();
       }

@@ -2,7 +2,7 @@ package dev.faultline.harness.simulation;
 
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.loop.WatchedLoop;
+import dev.faultline.harness.loop.WatchdogLoop;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
 import java.time.Duration;
@@ -48,29 +48,29 @@ public record InProcessSimulator(SimulatedSystem system, SystemOptions options)
   }
 
   @Override
-  public VirtualCluster create(List<String> nodes, Surroundings surroundings) {
-    VirtualScheduler scheduler = surroundings.scheduler();
+  public VirtualCluster create(List<String> nodes, SimulationContext context) {
+    VirtualScheduler scheduler = context.scheduler();
     return new SimulatedCluster(
         system,
         options,
         nodes,
         scheduler,
-        Branch.along(
-            scheduler, surroundings.seed().fork("machines").random(), surroundings.branches()),
-        surroundings.settings(),
-        surroundings.events(),
-        surroundings.watch());
+        Branch.reseedingRandom(
+            scheduler, context.seed().fork("machines").random(), context.branches()),
+        context.faultRates(),
+        context.events(),
+        context.watch());
   }
 
   @Override
   public void runUntil(
       VirtualScheduler scheduler,
       Supplier<Optional<VirtualCluster>> cluster,
-      BooleanSupplier isOver) {
-    new WatchedLoop(
+      BooleanSupplier isDone) {
+    new WatchdogLoop(
             scheduler,
             MAX_EVENT_TIME,
             trace -> cluster.get().flatMap(live -> live.failHungNode(trace)))
-        .runUntil(isOver);
+        .runUntil(isDone);
   }
 }

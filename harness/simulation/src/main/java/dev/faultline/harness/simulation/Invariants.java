@@ -2,7 +2,7 @@ package dev.faultline.harness.simulation;
 
 import dev.faultline.checkers.About;
 import dev.faultline.harness.system.InvariantViolationException;
-import dev.faultline.harness.system.Promise;
+import dev.faultline.harness.system.SafetyInvariant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 final class Invariants {
 
   /** The recorded facts by invariant and subject. Never iterated. */
-  private final Map<Promise, Map<Object, Object>> facts = new HashMap<>();
+  private final Map<SafetyInvariant, Map<Object, Object>> facts = new HashMap<>();
 
   private final Map<Class<?>, Object> shared = new HashMap<>();
 
@@ -21,26 +21,29 @@ final class Invariants {
    *
    * @throws InvariantViolationException if a different fact has been recorded
    */
-  int hold(Promise invariant, Object about, Object fact) {
-    Map<Object, Object> ofInvariant = facts.computeIfAbsent(invariant, unused -> new HashMap<>());
-    Object known = ofInvariant.putIfAbsent(about, fact);
-    if (known == null) {
-      return ofInvariant.size();
+  int assertAgreement(SafetyInvariant invariant, Object subject, Object fact) {
+    Map<Object, Object> factsBySubject =
+        facts.computeIfAbsent(invariant, unused -> new HashMap<>());
+    Object previous = factsBySubject.putIfAbsent(subject, fact);
+    if (previous == null) {
+      return factsBySubject.size();
     }
-    if (!known.equals(fact)) {
+    if (!previous.equals(fact)) {
       throw new InvariantViolationException(
           invariant,
-          "for " + about + " there are " + known + " and " + fact,
-          about instanceof Promise.Matter matter ? matter.about() : About.NOTHING);
+          "for " + subject + " there are " + previous + " and " + fact,
+          subject instanceof SafetyInvariant.Subject typedSubject
+              ? typedSubject.about()
+              : About.NOTHING);
     }
     return 0;
   }
 
   /**
-   * Returns the cluster's single instance of {@code type}, creating it with {@code first} if
+   * Returns the cluster's single instance of {@code type}, creating it with {@code factory} if
    * necessary.
    */
-  <T> T shared(Class<T> type, Supplier<T> first) {
-    return type.cast(shared.computeIfAbsent(type, unused -> first.get()));
+  <T> T shared(Class<T> type, Supplier<T> factory) {
+    return type.cast(shared.computeIfAbsent(type, unused -> factory.get()));
   }
 }

@@ -22,70 +22,78 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderChurn {
 
-  private static final int MAX_IN_A_ROW = 5;
+  private static final int MAX_SERIES_LENGTH = 5;
 
   /** How many times per election timeout the cluster is polled for a leader. */
   private static final int POLLS_PER_TIMEOUT = 50;
 
   /** The rest of a series is abandoned after this many election timeouts without a new leader. */
-  private static final int LONGEST_TIMEOUTS = 4;
+  private static final int MAX_LEADERLESS_TIMEOUTS = 4;
 
   /** The maximum gap between two series, in election timeouts. */
-  private static final int REST_TIMEOUTS = 16;
+  private static final int MAX_GAP_TIMEOUTS = 16;
 
   private final SimulatedCluster cluster;
   private final Scheduler scheduler;
   private final RandomGenerator random;
-  private final long electionNanos;
-  private Scheduler.@Nullable Timer next;
+  private final long electionTimeoutNanos;
+  private Scheduler.@Nullable Timer timer;
 
   LeaderChurn(SimulatedCluster cluster, Duration electionTimeout) {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler;
     this.random = cluster.random;
-    this.electionNanos = electionTimeout.toNanos();
+    this.electionTimeoutNanos = electionTimeout.toNanos();
   }
 
   /** Reconnects all nodes, and schedules the next series after a random delay. */
-  void rest() {
-    cluster.joinAll();
-    int row = 2 + random.nextInt(MAX_IN_A_ROW - 1);
-    after(random.nextLong(REST_TIMEOUTS * electionNanos), () -> awaitLeader(null, row, 0));
+  void scheduleNextSeries() {
+    cluster.endIsolation();
+    int seriesLength = 2 + random.nextInt(MAX_SERIES_LENGTH - 1);
+    after(
+        random.nextLong(MAX_GAP_TIMEOUTS * electionTimeoutNanos),
+        () -> awaitLeader(null, seriesLength, 0));
   }
 
-  private void awaitLeader(@Nullable SimulatedHost deposed, int left, int polls) {
+  private void awaitLeader(@Nullable SimulatedHost deposed, int remaining, int polls) {
     Optional<SimulatedHost> leader =
-        cluster.hosts().stream().filter(host -> host != deposed && host.leads()).findFirst();
+        cluster.hosts().stream()
+            .filter(host -> host != deposed && host.claimsLeadership())
+            .findFirst();
     if (leader.isPresent()) {
-      long reignNanos = (long) (electionNanos * Math.pow(random.nextDouble(), 4));
-      after(reignNanos, left == 0 ? this::rest : () -> depose(leader.get(), left));
-    } else if (polls < LONGEST_TIMEOUTS * POLLS_PER_TIMEOUT) {
-      after(electionNanos / POLLS_PER_TIMEOUT, () -> awaitLeader(deposed, left, polls + 1));
+      long leadershipNanos = (long) (electionTimeoutNanos * Math.pow(random.nextDouble(), 4));
+      after(
+          leadershipNanos,
+          remaining == 0 ? this::scheduleNextSeries : () -> depose(leader.get(), remaining));
+    } else if (polls < MAX_LEADERLESS_TIMEOUTS * POLLS_PER_TIMEOUT) {
+      after(
+          electionTimeoutNanos / POLLS_PER_TIMEOUT,
+          () -> awaitLeader(deposed, remaining, polls + 1));
     } else {
-      rest();
+      scheduleNextSeries();
     }
   }
 
-  private void depose(SimulatedHost leader, int left) {
+  private void depose(SimulatedHost leader, int remaining) {
     cluster.isolate(leader, true, false);
     // It must not hear from the next leader, whose entries would overwrite its own.
     after(
-        random.nextBoolean() ? 0 : electionNanos,
+        random.nextBoolean() ? 0 : electionTimeoutNanos,
         () -> {
           cluster.isolate(leader, true, true);
-          awaitLeader(leader, left - 1, 0);
+          awaitLeader(leader, remaining - 1, 0);
         });
   }
 
   private void after(long nanos, Runnable task) {
-    next = scheduler.after(nanos, task);
+    timer = scheduler.after(nanos, task);
   }
 
   /** Cancels the current series and reconnects all nodes. */
-  void end() {
-    if (next != null) {
-      next.cancel();
-      cluster.joinAll();
+  void stop() {
+    if (timer != null) {
+      timer.cancel();
+      cluster.endIsolation();
     }
   }
 }

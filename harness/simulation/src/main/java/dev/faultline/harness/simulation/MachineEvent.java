@@ -12,19 +12,19 @@ public sealed interface MachineEvent extends NodeEvent {
   /**
    * The start or end of a fault.
    *
-   * @param what a phrase to follow the node's name in a sentence, such as "is cut off"
+   * @param description a phrase to follow the node's name in a sentence, such as "is cut off"
    */
-  record Struck(long nanos, String node, String what) implements MachineEvent {}
+  record FaultChanged(long nanos, String node, String description) implements MachineEvent {}
 
   /**
    * A crash of the node that has the effect of a power failure.
    *
    * @param files the files that survived
    */
-  record LostPower(long nanos, String node, List<LeftFile> files) implements MachineEvent {}
+  record LostPower(long nanos, String node, List<SurvivingFile> files) implements MachineEvent {}
 
   /** A file after a power failure, with its remaining size and its size before the failure. */
-  record LeftFile(String name, int sizeBytes, int writtenBytes) {
+  record SurvivingFile(String name, int sizeBytes, int writtenBytes) {
 
     /** Returns whether the end of the file was lost. */
     public boolean isTorn() {

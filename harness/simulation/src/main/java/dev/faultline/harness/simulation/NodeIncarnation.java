@@ -4,7 +4,7 @@ import dev.faultline.checkers.About;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
-import dev.faultline.harness.system.Promise;
+import dev.faultline.harness.system.SafetyInvariant;
 import dev.faultline.harness.system.SimulatedJournal;
 import dev.faultline.harness.system.SimulatedMachine;
 import dev.faultline.harness.system.SimulatedNode;
@@ -37,18 +37,18 @@ final class NodeIncarnation implements SimulatedMachine {
   private @Nullable SimulatedNode node;
 
   /** The node's pending tasks, in order. A crash discards them. */
-  private final Queue<SimulatedHost.Act> next = new ArrayDeque<>();
+  private final Queue<SimulatedHost.Task> pendingTasks = new ArrayDeque<>();
 
-  private boolean performing;
+  private boolean isRunningTask;
 
   /**
-   * The task in progress, valid while the cluster's loop {@linkplain SimulatedCluster#acting is
-   * executing this node}.
+   * The task in progress, valid while the cluster's loop {@linkplain SimulatedCluster#executingNode
+   * is executing this node}.
    */
-  private SimulatedHost.@Nullable Act doing;
+  private SimulatedHost.@Nullable Task currentTask;
 
   /** Whether the node loses power as soon as its current task finishes. */
-  private boolean losesPower;
+  private boolean powerLossPending;
 
   /** The time until which the node is blocked on its disk. */
   private long busyUntilNanos;
@@ -57,13 +57,13 @@ final class NodeIncarnation implements SimulatedMachine {
    * Whether power failed during a blocking sync. The node's code continues to the end of its task,
    * unaware of the crash.
    */
-  private boolean cutOff;
+  private boolean lostPowerInSync;
 
   /**
    * The invariant violation that the node has caused, if any. It stops the node even if the node
    * catches the exception.
    */
-  private @Nullable InvariantViolationException broken;
+  private @Nullable InvariantViolationException violation;
 
   NodeIncarnation(SimulatedHost host, SimulatedCluster cluster) {
     this.host = host;
@@ -73,60 +73,61 @@ final class NodeIncarnation implements SimulatedMachine {
   }
 
   /** Returns the node, or null until it has started. */
-  @Nullable SimulatedNode running() {
+  @Nullable SimulatedNode runningNode() {
     return node;
   }
 
   /** Sets the node once it has started. */
-  void runs(SimulatedNode begun) {
-    node = begun;
+  void setNode(SimulatedNode started) {
+    node = started;
   }
 
   /**
    * Queues a task for the node. It runs after all earlier tasks, once the node is neither paused
    * nor blocked.
    */
-  void perform(SimulatedHost.Act act) {
-    next.add(act);
-    goOn();
+  void enqueue(SimulatedHost.Task task) {
+    pendingTasks.add(task);
+    runPendingTasks();
   }
 
   /** Runs the queued tasks, including those that they add for the same instant. */
-  void goOn() {
-    while (!performing && !next.isEmpty() && !host.standsStill() && host.lives(this)) {
+  void runPendingTasks() {
+    while (!isRunningTask && !pendingTasks.isEmpty() && !host.isPaused() && host.isCurrent(this)) {
       if (scheduler.nowNanos() < busyUntilNanos) {
-        scheduler.at(busyUntilNanos, this::goOn);
+        scheduler.at(busyUntilNanos, this::runPendingTasks);
         return;
       }
-      performing = true;
-      complete(next.remove());
-      performing = false;
+      isRunningTask = true;
+      runTask(pendingTasks.remove());
+      isRunningTask = false;
     }
   }
 
   /** Runs a task. An exception crashes the node, as it would crash its process. */
   @SuppressWarnings("CatchThrowable")
-  private void complete(SimulatedHost.Act act) {
-    Throwable end = null;
-    doing = act;
-    cluster.acting.lazySet(this);
+  private void runTask(SimulatedHost.Task task) {
+    Throwable thrown = null;
+    currentTask = task;
+    cluster.executingNode.lazySet(this);
     try {
-      act.perform();
+      task.run();
     } catch (Throwable e) {
-      end = e;
+      thrown = e;
     }
     scheduler.nowNanos(); // Throws if the simulation has abandoned this thread.
-    cluster.acting.lazySet(null);
-    end = broken == null ? end : broken;
-    if (end instanceof CrashAfterWrite.PowerFailure failure && host.lives(this)) {
-      cluster.crashAfterWrite.strike(host, failure);
-    } else if (end != null && host.lives(this)) {
-      host.endedBy(end);
+    cluster.executingNode.lazySet(null);
+    thrown = violation == null ? thrown : violation;
+    if (thrown instanceof CrashAfterWrite.PowerFailure failure && host.isCurrent(this)) {
+      cluster.crashAfterWrite.cutPower(host, failure);
+    } else if (thrown != null && host.isCurrent(this)) {
+      host.onNodeException(thrown);
     }
-    if (cutOff) {
-      host.disk.crash(() -> 0, host.world()); // Discards everything written after the power failed.
+    if (lostPowerInSync) {
+      host.disk.crash(
+          () -> 0, host.faultRates()); // Discards everything written after the power failed.
       host.start();
-    } else if (losesPower && host.lives(this)) {
+    } else if (powerLossPending && host.isCurrent(this)) {
       host.powerCycle(); // Messages in flight reach the next incarnation.
     }
   }
@@ -134,30 +135,33 @@ final class NodeIncarnation implements SimulatedMachine {
   /**
    * Fails the node because its current task never returns. {@code trace} shows where it is stuck.
    */
-  void endLoop(StackTraceElement[] trace) {
-    cluster.acting.set(null);
-    InvariantViolationException endless =
+  void failAsHung(StackTraceElement[] trace) {
+    cluster.executingNode.set(null);
+    InvariantViolationException hang =
         new InvariantViolationException(
             ClusterInvariant.ALWAYS_DONE,
             "%s never returns from handling %s, in %s"
-                .formatted(host.name, Objects.requireNonNull(doing).what(), StackText.of(trace)),
+                .formatted(
+                    host.name,
+                    Objects.requireNonNull(currentTask).description(),
+                    StackText.of(trace)),
             About.NOTHING.withNodes(host.name));
-    endless.setStackTrace(trace);
-    host.fail(endless);
+    hang.setStackTrace(trace);
+    host.fail(hang);
   }
 
   /**
    * Runs an externally visible {@code effect} once the disk has finished, unless the node has
    * crashed by then.
    */
-  void emit(Runnable effect) {
+  void runAfterDiskIdle(Runnable effect) {
     if (scheduler.nowNanos() >= busyUntilNanos) {
       effect.run();
     } else {
       scheduler.at(
           busyUntilNanos,
           () -> {
-            if (host.lives(this)) {
+            if (host.isCurrent(this)) {
               effect.run();
             }
           });
@@ -176,12 +180,12 @@ final class NodeIncarnation implements SimulatedMachine {
 
   @Override
   public boolean joins() {
-    return host.erasures() > 0;
+    return host.memberGeneration() > 0;
   }
 
   @Override
   public long nowNanos() {
-    return host.clock.at(Math.max(scheduler.nowNanos(), busyUntilNanos));
+    return host.clock.monotonicAt(Math.max(scheduler.nowNanos(), busyUntilNanos));
   }
 
   @Override
@@ -190,7 +194,7 @@ final class NodeIncarnation implements SimulatedMachine {
   }
 
   @Override
-  public long worldNanos() {
+  public long trueTimeNanos() {
     return scheduler.nowNanos();
   }
 
@@ -201,39 +205,39 @@ final class NodeIncarnation implements SimulatedMachine {
 
   @Override
   public long draw() {
-    return cluster.electionEntropy.next(scheduler.nowNanos(), random, host.world());
+    return cluster.electionEntropy.next(scheduler.nowNanos(), random, host.faultRates());
   }
 
   @Override
   public void at(long timeNanos, Runnable task) {
-    if (performing && timeNanos <= nowNanos()) {
-      next.add(task::run);
+    if (isRunningTask && timeNanos <= nowNanos()) {
+      pendingTasks.add(task::run);
       return;
     }
     scheduler.at(
-        host.clock.whenItShows(timeNanos),
+        host.clock.whenMonotonicReaches(timeNanos),
         () -> {
-          if (host.clock.at(scheduler.nowNanos()) < timeNanos) {
+          if (host.clock.monotonicAt(scheduler.nowNanos()) < timeNanos) {
             at(timeNanos, task); // A fault has slowed the clock in the meantime.
           } else {
-            perform(task::run);
+            enqueue(task::run);
           }
         });
   }
 
   @Override
   public void send(String peer, Object message, int sizeBytes) {
-    report(() -> new NodeEvent.Sent(worldNanos(), node(), peer, message, sizeBytes));
-    if (host.lives(this) && !host.isUnplugged()) {
-      emit(() ->
+    report(() -> new NodeEvent.Sent(trueTimeNanos(), node(), peer, message, sizeBytes));
+    if (host.isCurrent(this) && !host.isUnplugged()) {
+      runAfterDiskIdle(() ->
           cluster.network.send(
               host.name,
               peer,
               message.getClass(),
               sizeBytes,
-              cluster.delivery(host, peer, message)));
-      losesPower |= host.world().occurs(SimulatorFault.POWER_LOSS, random);
-      if (host.world().occurs(SimulatorFault.CLOCK_JUMP, random)) {
+              cluster.deliveryTask(host, peer, message)));
+      powerLossPending |= host.faultRates().occurs(SimulatorFault.POWER_LOSS, random);
+      if (host.faultRates().occurs(SimulatorFault.CLOCK_JUMP, random)) {
         host.clock.jump(random);
       }
     }
@@ -255,18 +259,18 @@ final class NodeIncarnation implements SimulatedMachine {
    * often.
    */
   @Override
-  public void hold(Promise invariant, Object about, Object fact) {
-    if (cutOff) {
+  public void hold(SafetyInvariant invariant, Object subject, Object fact) {
+    if (lostPowerInSync) {
       return;
     }
     try {
-      int known = cluster.invariants.hold(invariant, about, fact);
-      losesPower |=
-          host.world().rate(SimulatorFault.POWER_LOSS) > 0
-              && known > 0
-              && random.nextInt(POWER_LOSS_ONE_IN * known) == 0;
+      int factCount = cluster.invariants.assertAgreement(invariant, subject, fact);
+      powerLossPending |=
+          host.faultRates().rate(SimulatorFault.POWER_LOSS) > 0
+              && factCount > 0
+              && random.nextInt(POWER_LOSS_ONE_IN * factCount) == 0;
     } catch (InvariantViolationException e) {
-      broken = e;
+      violation = e;
       throw e;
     }
   }
@@ -278,38 +282,38 @@ final class NodeIncarnation implements SimulatedMachine {
   }
 
   @Override
-  public <T> T shared(Class<T> type, Supplier<T> first) {
-    return cluster.invariants.shared(type, first);
+  public <T> T shared(Class<T> type, Supplier<T> factory) {
+    return cluster.invariants.shared(type, factory);
   }
 
   @Override
   public void reached(String point) {
-    cluster.reached(host, point);
+    cluster.onCoveragePoint(host, point);
   }
 
   @Override
   public void awaitDurable() {
-    if (!host.lives(this)) {
+    if (!host.isCurrent(this)) {
       return;
     }
-    if (host.world().occurs(SimulatorFault.POWER_LOSS, random)) {
-      cutOff = true;
+    if (host.faultRates().occurs(SimulatorFault.POWER_LOSS, random)) {
+      lostPowerInSync = true;
       host.crash(NodeCondition.DOWN);
       return;
     }
-    host.disk.reachPlatter();
+    host.disk.completeSyncs();
     busyUntilNanos =
-        Math.max(scheduler.nowNanos(), busyUntilNanos) + host.disk.syncNanos(host.world());
+        Math.max(scheduler.nowNanos(), busyUntilNanos) + host.disk.syncNanos(host.faultRates());
   }
 
   @Override
   public void onceDurable(Runnable task) {
     scheduler.after(
-        host.disk.syncNanos(host.world()),
+        host.disk.syncNanos(host.faultRates()),
         () -> {
-          if (host.lives(this)) {
-            host.disk.reachPlatter(); // The disk keeps working while the process is paused.
-            perform(task::run);
+          if (host.isCurrent(this)) {
+            host.disk.completeSyncs(); // The disk keeps working while the process is paused.
+            enqueue(task::run);
           }
         });
   }

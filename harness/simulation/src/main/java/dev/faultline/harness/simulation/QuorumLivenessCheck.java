@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class QuorumLivenessCheck {
 
   private static final int ELECTION_TIMEOUTS = 10;
-  private static final Duration MIN_BOUND = Duration.ofSeconds(20);
+  private static final Duration MIN_TIME_LIMIT = Duration.ofSeconds(20);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /** No workload uses this key, so writes to it need not appear in any history. */
@@ -42,16 +42,16 @@ final class QuorumLivenessCheck {
   private final SimulatedNetwork network;
   private final ClientFactory clients;
   private final List<SimulatedHost> majority;
-  private final List<SimulatedHost> others;
-  private final Consumer<@Nullable String> end;
-  private final long boundNanos;
-  private long wholeSinceNanos;
+  private final List<SimulatedHost> minority;
+  private final Consumer<@Nullable String> onResult;
+  private final long timeLimitNanos;
+  private long healthySinceNanos;
 
   /** The majority's progress at half of the time limit, or null before then. */
-  private @Nullable Progress halfway;
+  private @Nullable Progress halfwayProgress;
 
   private int writes;
-  private boolean over;
+  private boolean isFinished;
 
   /** The highest term among some nodes, and the highest commit index in that term. */
   private record Progress(long term, long commitIndex) {
@@ -70,7 +70,7 @@ final class QuorumLivenessCheck {
      * Returns whether the same leader has committed client requests since {@code earlier}. One
      * entry is not enough, because a new leader may commit an entry of its own.
      */
-    boolean isServiceSince(Progress earlier) {
+    boolean hasCommittedSince(Progress earlier) {
       return term == earlier.term && commitIndex > earlier.commitIndex + 1;
     }
   }
@@ -80,53 +80,56 @@ final class QuorumLivenessCheck {
    *
    * @param clients opens clients for the cluster's nodes
    * @param hosts all hosts of the cluster, of which the first ones form the majority
-   * @param end called once with the result: null on success, or else a description of the nodes'
-   *     states
+   * @param onResult called once with the result: null on success, or else a description of the
+   *     nodes' states
    */
   QuorumLivenessCheck(
       SimulatedCluster cluster,
       ClientFactory clients,
       List<SimulatedHost> hosts,
       Duration electionTimeout,
-      Consumer<@Nullable String> end) {
+      Consumer<@Nullable String> onResult) {
     this.scheduler = cluster.scheduler;
     this.network = cluster.network;
     this.clients = clients;
     this.majority = List.copyOf(hosts.subList(0, hosts.size() / 2 + 1));
-    this.others = List.copyOf(hosts.subList(majority.size(), hosts.size()));
-    this.end = end;
-    this.boundNanos =
-        Math.max(MIN_BOUND.toNanos(), electionTimeout.multipliedBy(ELECTION_TIMEOUTS).toNanos());
+    this.minority = List.copyOf(hosts.subList(majority.size(), hosts.size()));
+    this.onResult = onResult;
+    this.timeLimitNanos =
+        Math.max(
+            MIN_TIME_LIMIT.toNanos(), electionTimeout.multipliedBy(ELECTION_TIMEOUTS).toNanos());
   }
 
-  void begin() {
-    wholeSinceNanos = scheduler.nowNanos();
-    others.forEach(host -> host.holdBack(true));
+  void start() {
+    healthySinceNanos = scheduler.nowNanos();
+    minority.forEach(host -> host.setSuspended(true));
     poll();
     write();
   }
 
   private void poll() {
-    if (over) {
+    if (isFinished) {
       return;
     }
     if (majority.stream().anyMatch(host -> host.condition() == NodeCondition.EXITED)) {
       finish(null); // The majority no longer exists, so there is nothing to check.
       return;
     }
-    if (!majority.stream().allMatch(SimulatedHost::isUp) || !reachEachOther()) {
-      wholeSinceNanos = scheduler.nowNanos();
-      halfway = null;
-    } else if (halfway == null && scheduler.nowNanos() - wholeSinceNanos > boundNanos / 2) {
-      halfway = Progress.of(majority);
-    } else if (halfway != null && scheduler.nowNanos() - wholeSinceNanos > boundNanos) {
-      finish(Progress.of(majority).isServiceSince(halfway) ? null : standings());
+    if (!majority.stream().allMatch(SimulatedHost::isUp) || !isMajorityConnected()) {
+      healthySinceNanos = scheduler.nowNanos();
+      halfwayProgress = null;
+    } else if (halfwayProgress == null
+        && scheduler.nowNanos() - healthySinceNanos > timeLimitNanos / 2) {
+      halfwayProgress = Progress.of(majority);
+    } else if (halfwayProgress != null
+        && scheduler.nowNanos() - healthySinceNanos > timeLimitNanos) {
+      finish(Progress.of(majority).hasCommittedSince(halfwayProgress) ? null : describeNodes());
       return;
     }
     scheduler.after(POLL_INTERVAL.toNanos(), this::poll);
   }
 
-  private boolean reachEachOther() {
+  private boolean isMajorityConnected() {
     return majority.stream()
         .allMatch(from ->
             majority.stream()
@@ -134,7 +137,7 @@ final class QuorumLivenessCheck {
   }
 
   private void write() {
-    if (over) {
+    if (isFinished) {
       return;
     }
     SimulatedHost target = majority.get(writes++ % majority.size());
@@ -159,30 +162,34 @@ final class QuorumLivenessCheck {
   }
 
   /** Resumes the other nodes and reports the result. */
-  private void finish(@Nullable String breach) {
-    if (!over) {
-      over = true;
-      others.forEach(host -> host.holdBack(false));
-      end.accept(breach);
+  private void finish(@Nullable String violation) {
+    if (!isFinished) {
+      isFinished = true;
+      minority.forEach(host -> host.setSuspended(false));
+      onResult.accept(violation);
     }
   }
 
   /** Stops the check without a result because the run is over. */
   void abandon() {
-    over = true;
+    isFinished = true;
   }
 
-  private String standings() {
+  private String describeNodes() {
     return "after %d s %s; held back: %s"
         .formatted(
-            Duration.ofNanos(boundNanos).toSeconds(),
-            majority.stream().map(QuorumLivenessCheck::standing).collect(Collectors.joining(", ")),
-            others.stream().map(QuorumLivenessCheck::standing).collect(Collectors.joining(", ")));
+            Duration.ofNanos(timeLimitNanos).toSeconds(),
+            majority.stream()
+                .map(QuorumLivenessCheck::describeNode)
+                .collect(Collectors.joining(", ")),
+            minority.stream()
+                .map(QuorumLivenessCheck::describeNode)
+                .collect(Collectors.joining(", ")));
   }
 
-  private static String standing(SimulatedHost host) {
+  private static String describeNode(SimulatedHost host) {
     return host.name
         + " "
-        + Optional.ofNullable(host.node()).map(SimulatedNode::standing).orElse("does not run");
+        + Optional.ofNullable(host.node()).map(SimulatedNode::describeState).orElse("does not run");
   }
 }

@@ -23,20 +23,20 @@ public final class SimulatedClock {
    */
   private static final long NEVER_NANOS = 1L << 60;
 
-  private static final long MAX_AT_FIRST_NANOS = Duration.ofDays(100).toNanos();
+  private static final long MAX_INITIAL_NANOS = Duration.ofDays(100).toNanos();
   private static final long MAX_JUMP_NANOS = Duration.ofSeconds(3).toNanos();
 
-  private final double ownRate;
+  private final double baseRate;
   private double rate;
-  private long aheadNanos;
+  private long monotonicBaseNanos;
 
   /**
    * The simulation time of the last rate change. {@code aheadNanos} holds the monotonic clock's
    * value at that time.
    */
-  private long sinceNanos;
+  private long rateChangedNanos;
 
-  private ClockState fault = ClockState.RIGHT;
+  private ClockState fault = ClockState.NORMAL;
   private long faultSinceNanos;
 
   private final Set<Listener> listeners = new LinkedHashSet<>();
@@ -48,78 +48,79 @@ public final class SimulatedClock {
     void changed(boolean wasSet);
   }
 
-  /** Creates clocks with a random drift within the limit that {@code world} sets. */
-  public SimulatedClock(SimulatorFaultRates world, RandomGenerator random) {
-    double drift = world.rate(SimulatorFault.DRIFT);
-    ownRate = drift == 0 ? 1 : 1 + random.nextDouble(-drift, drift);
-    rate = ownRate;
-    aheadNanos = drift == 0 ? 0 : random.nextLong(MAX_AT_FIRST_NANOS);
+  /** Creates clocks with a random drift within the limit that {@code faultRates} sets. */
+  public SimulatedClock(SimulatorFaultRates faultRates, RandomGenerator random) {
+    double drift = faultRates.rate(SimulatorFault.DRIFT);
+    baseRate = drift == 0 ? 1 : 1 + random.nextDouble(-drift, drift);
+    rate = baseRate;
+    monotonicBaseNanos = drift == 0 ? 0 : random.nextLong(MAX_INITIAL_NANOS);
   }
 
   /** Returns the monotonic clock's value at the given simulation time. */
-  public long at(long worldNanos) {
-    long passedNanos = worldNanos - sinceNanos;
-    return aheadNanos + (rate == 1 ? passedNanos : (long) (passedNanos * rate));
+  public long monotonicAt(long trueTimeNanos) {
+    long elapsedNanos = trueTimeNanos - rateChangedNanos;
+    return monotonicBaseNanos + (rate == 1 ? elapsedNanos : (long) (elapsedNanos * rate));
   }
 
   /**
    * Returns the earliest simulation time at which the monotonic clock reaches {@code timeNanos} at
    * its current rate.
    */
-  public long whenItShows(long timeNanos) {
+  public long whenMonotonicReaches(long timeNanos) {
     long dueNanos = Math.min(timeNanos, NEVER_NANOS);
-    long toPassNanos = dueNanos - aheadNanos;
-    long worldNanos = sinceNanos + (rate == 1 ? toPassNanos : (long) (toPassNanos / rate));
-    while (at(worldNanos) < dueNanos) {
-      worldNanos++;
+    long remainingNanos = dueNanos - monotonicBaseNanos;
+    long trueTimeNanos =
+        rateChangedNanos + (rate == 1 ? remainingNanos : (long) (remainingNanos / rate));
+    while (monotonicAt(trueTimeNanos) < dueNanos) {
+      trueTimeNanos++;
     }
-    return worldNanos;
+    return trueTimeNanos;
   }
 
   /** Returns the wall clock's value at the given simulation time. Both start at 0. */
-  public long wallAt(long worldNanos) {
-    return wallWithoutOffsetAt(worldNanos)
-        + fault.aheadAfter(Duration.ofNanos(worldNanos - faultSinceNanos)).toNanos();
+  public long wallAt(long trueTimeNanos) {
+    return wallWithoutOffsetAt(trueTimeNanos)
+        + fault.offsetAfter(Duration.ofNanos(trueTimeNanos - faultSinceNanos)).toNanos();
   }
 
-  private long wallWithoutOffsetAt(long worldNanos) {
-    long passedNanos = worldNanos - faultSinceNanos;
-    return worldNanos + (fault.rate() == 1 ? 0 : (long) (passedNanos * (fault.rate() - 1)));
+  private long wallWithoutOffsetAt(long trueTimeNanos) {
+    long elapsedNanos = trueTimeNanos - faultSinceNanos;
+    return trueTimeNanos + (fault.rate() == 1 ? 0 : (long) (elapsedNanos * (fault.rate() - 1)));
   }
 
   /**
-   * Returns the earliest simulation time, from {@code worldNanos} on, at which the wall clock shows
-   * at least {@code wallNanos}, unless the clock fault changes.
+   * Returns the earliest simulation time, from {@code trueTimeNanos} on, at which the wall clock
+   * shows at least {@code wallNanos}, unless the clock fault changes.
    */
-  public long whenWallShows(long wallNanos, long worldNanos) {
+  public long whenWallReaches(long wallNanos, long trueTimeNanos) {
     long offsetNanos = fault.ahead().toNanos();
     if (fault.period().isZero()) {
-      return whenWallShows(wallNanos, offsetNanos, worldNanos);
+      return whenWallReaches(wallNanos, offsetNanos, trueTimeNanos);
     }
     // The offset alternates between two values. The larger one applies now or after the next jump.
-    long earliest = whenWallShows(wallNanos, Math.max(offsetNanos, 0), worldNanos);
+    long earliest = whenWallReaches(wallNanos, Math.max(offsetNanos, 0), trueTimeNanos);
     if (wallAt(earliest) >= wallNanos) {
       return earliest;
     }
     long halfNanos = Math.max(1, fault.period().toNanos() / 2);
     long nextJump = earliest + halfNanos - (earliest - faultSinceNanos) % halfNanos;
-    return Math.min(nextJump, whenWallShows(wallNanos, Math.min(offsetNanos, 0), worldNanos));
+    return Math.min(nextJump, whenWallReaches(wallNanos, Math.min(offsetNanos, 0), trueTimeNanos));
   }
 
-  private long whenWallShows(long wallNanos, long offsetNanos, long worldNanos) {
+  private long whenWallReaches(long wallNanos, long offsetNanos, long trueTimeNanos) {
     long dueNanos = Math.min(wallNanos, NEVER_NANOS) - offsetNanos;
-    long when = worldNanos;
-    while (wallWithoutOffsetAt(when) < dueNanos && when < NEVER_NANOS) {
-      long leftNanos = dueNanos - wallWithoutOffsetAt(when);
-      when +=
+    long candidateNanos = trueTimeNanos;
+    while (wallWithoutOffsetAt(candidateNanos) < dueNanos && candidateNanos < NEVER_NANOS) {
+      long remainingNanos = dueNanos - wallWithoutOffsetAt(candidateNanos);
+      candidateNanos +=
           fault.rate() == 1
-              ? leftNanos
-              : Math.clamp((long) (leftNanos / fault.rate()), 1, NEVER_NANOS);
+              ? remainingNanos
+              : Math.clamp((long) (remainingNanos / fault.rate()), 1, NEVER_NANOS);
     }
-    while (when > worldNanos && wallWithoutOffsetAt(when - 1) >= dueNanos) {
-      when--; // Rounding.
+    while (candidateNanos > trueTimeNanos && wallWithoutOffsetAt(candidateNanos - 1) >= dueNanos) {
+      candidateNanos--; // Rounding.
     }
-    return when;
+    return candidateNanos;
   }
 
   /** Notifies {@code listener} of each change of the clock fault, until it is removed. */
@@ -133,24 +134,27 @@ public final class SimulatedClock {
   }
 
   /** Applies a clock fault. The monotonic clock changes only its rate, and does not jump. */
-  public void setState(ClockState state, long worldNanos) {
-    long wallBefore = wallAt(worldNanos);
-    aheadNanos = at(worldNanos);
-    sinceNanos = worldNanos;
-    rate = ownRate * state.rate();
+  public void setState(ClockState state, long trueTimeNanos) {
+    long wallBefore = wallAt(trueTimeNanos);
+    monotonicBaseNanos = monotonicAt(trueTimeNanos);
+    rateChangedNanos = trueTimeNanos;
+    rate = baseRate * state.rate();
     fault = state;
-    faultSinceNanos = worldNanos;
-    boolean wasSet = wallAt(worldNanos) != wallBefore;
+    faultSinceNanos = trueTimeNanos;
+    boolean wasSet = wallAt(trueTimeNanos) != wallBefore;
     List.copyOf(listeners).forEach(listener -> listener.changed(wasSet));
   }
 
   /** Returns a reading of both clocks at the given simulation time. */
-  public ClockReading read(long worldNanos) {
+  public ClockReading read(long trueTimeNanos) {
     return new ClockReading(
-        worldNanos, 0, at(worldNanos), Duration.ofNanos(wallAt(worldNanos) - worldNanos));
+        trueTimeNanos,
+        0,
+        monotonicAt(trueTimeNanos),
+        Duration.ofNanos(wallAt(trueTimeNanos) - trueTimeNanos));
   }
 
   void jump(RandomGenerator random) {
-    aheadNanos += random.nextLong(MAX_JUMP_NANOS);
+    monotonicBaseNanos += random.nextLong(MAX_JUMP_NANOS);
   }
 }

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedCluster extends VirtualCluster {
 
-  private static final int EXIT_BY_ITSELF = 1;
+  private static final int CRASH_EXIT_CODE = 1;
 
   /**
    * Background faults that repeatedly hit individual machines. They stop when the planned faults
@@ -68,7 +68,7 @@ public final class SimulatedCluster extends VirtualCluster {
           SimulatorFault.TARGETED_FAULTS,
           SimulatorFault.CRASH_AFTER_WRITE);
 
-  private static final String REPLACED_MEANWHILE =
+  private static final String STALE_LEADER_RESUMED =
       "a leader went on after a pause while another one led";
 
   private static final Duration QUORUM_CHECK_TIMEOUT = Duration.ofSeconds(1);
@@ -79,14 +79,14 @@ public final class SimulatedCluster extends VirtualCluster {
    * over slow links and disks, especially when operators have left a single voter. A new member
    * then never catches up, through no fault of the system.
    */
-  private static final Duration QUICK_AFTER = Duration.ofSeconds(20);
+  private static final Duration MIN_LATENCY_AFTER = Duration.ofSeconds(20);
 
   private final SimulatedSystem system;
   private final SystemOptions options;
   private final NodeWatch watch;
-  private SimulatorFaultRates world;
+  private SimulatorFaultRates faultRates;
   private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
-  private final Map<String, Throwable> deaths = new HashMap<>();
+  private final Map<String, Throwable> exitCauses = new HashMap<>();
   private final CoveragePoints coveragePoints = new CoveragePoints();
   private final SimulatedMembers members;
   private final LeaderChurn leaderChurn;
@@ -105,7 +105,7 @@ public final class SimulatedCluster extends VirtualCluster {
    * The incarnation whose code the loop's thread is executing, or null. Read by the watchdog
    * thread.
    */
-  final AtomicReference<@Nullable NodeIncarnation> acting = new AtomicReference<>();
+  final AtomicReference<@Nullable NodeIncarnation> executingNode = new AtomicReference<>();
 
   /**
    * Creates a cluster without starting its nodes. No background faults are injected until {@link
@@ -121,83 +121,86 @@ public final class SimulatedCluster extends VirtualCluster {
       List<String> nodes,
       Scheduler scheduler,
       RandomGenerator random,
-      SimulatorFaultRates world,
+      SimulatorFaultRates faultRates,
       ClusterEvents events,
       NodeWatch watch) {
-    super(scheduler, new SimulatedNetwork(scheduler, random, world.calm()), events);
+    super(scheduler, new SimulatedNetwork(scheduler, random, faultRates.withDriftOnly()), events);
     this.system = system;
     this.options = options;
     this.random = random;
-    this.world = world;
+    this.faultRates = faultRates;
     this.watch = watch;
     network.setTracer(Tracer.of(watch));
     this.targetedFaults = new TargetedFaults(this, options.electionTimeout());
     this.crashAfterWrite = new CrashAfterWrite(this);
     this.leaderChurn = new LeaderChurn(this, options.electionTimeout());
-    nodes.forEach(node -> hosts.put(node, new SimulatedHost(node, this, world.calm())));
-    this.members = new SimulatedMembers(this, system, world, options.electionTimeout());
+    nodes.forEach(
+        node -> hosts.put(node, new SimulatedHost(node, this, faultRates.withDriftOnly())));
+    this.members = new SimulatedMembers(this, system, faultRates, options.electionTimeout());
   }
 
   /** Starts a new incarnation of a node. */
-  SimulatedNode simulate(SimulatedMachine machine) throws IOException {
+  SimulatedNode startNode(SimulatedMachine machine) throws IOException {
     return system.simulate(machine, options);
   }
 
   /** Records and reports that a node has exited unexpectedly. */
-  void died(String node, Throwable cause) {
-    deaths.put(node, cause);
+  void onUnexpectedExit(String node, Throwable cause) {
+    exitCauses.put(node, cause);
     About about =
-        cause instanceof InvariantViolationException broken ? broken.about() : About.NOTHING;
-    events.exited(new NodeExit(node, EXIT_BY_ITSELF, reason(cause), about));
+        cause instanceof InvariantViolationException violation ? violation.about() : About.NOTHING;
+    events.exited(new NodeExit(node, CRASH_EXIT_CODE, reason(cause), about));
   }
 
   /**
-   * Drops the outgoing messages of {@code host} if {@code isMute}, and its incoming messages if
-   * {@code isDeaf}. Any other isolated host is reconnected.
+   * Drops the outgoing messages of {@code host} if {@code dropsOutgoing}, and its incoming messages
+   * if {@code dropsIncoming}. Any other isolated host is reconnected.
    */
-  void isolate(SimulatedHost host, boolean isMute, boolean isDeaf) {
+  void isolate(SimulatedHost host, boolean dropsOutgoing, boolean dropsIncoming) {
     if (isolated != host) {
-      joinAll();
+      endIsolation();
     }
     isolated = host;
-    network.isolate(host.name, isMute, isDeaf);
-    host.struck(
-        !isDeaf ? "is not heard any more" : isMute ? "is cut off" : "hears nothing any more");
+    network.isolate(host.name, dropsOutgoing, dropsIncoming);
+    host.traceFault(
+        !dropsIncoming
+            ? "is not heard any more"
+            : dropsOutgoing ? "is cut off" : "hears nothing any more");
   }
 
-  void joinAll() {
+  void endIsolation() {
     if (isolated != null) {
-      isolated.struck("has its links back");
+      isolated.traceFault("has its links back");
     }
     isolated = null;
-    network.joinAll();
+    network.endIsolation();
   }
 
   /** Records that a node has reached a coverage point, which may trigger targeted faults. */
-  void reached(SimulatedHost host, String point) {
-    coveragePoints.reached(point, scheduler.nowNanos());
-    targetedFaults.reached(host, point);
+  void onCoveragePoint(SimulatedHost host, String point) {
+    coveragePoints.recordHit(point, scheduler.nowNanos());
+    targetedFaults.onCoveragePoint(host, point);
   }
 
   /** Reports a trace event. The event is not even created if there is no listener. */
   void report(Supplier<? extends NodeEvent> event) {
     if (!watch.equals(NodeWatch.NONE)) {
-      watch.happened(event.get());
+      watch.onEvent(event.get());
     }
   }
 
   @Override
   public void startBackgroundFaults() {
-    setFaultRates(world);
+    setFaultRates(faultRates);
     members.startBackgroundFaults();
-    if (world.rate(SimulatorFault.LEADER_CHURN) > 0 && system.reportsStatus()) {
-      leaderChurn.rest();
+    if (faultRates.rate(SimulatorFault.LEADER_CHURN) > 0 && system.reportsStatus()) {
+      leaderChurn.scheduleNextSeries();
     }
   }
 
-  private void setFaultRates(SimulatorFaultRates settings) {
-    network.setFaultRates(settings);
-    hosts.values().forEach(host -> host.setFaultRates(settings));
+  private void setFaultRates(SimulatorFaultRates rates) {
+    network.setFaultRates(rates);
+    hosts.values().forEach(host -> host.setFaultRates(rates));
   }
 
   /**
@@ -207,90 +210,91 @@ public final class SimulatedCluster extends VirtualCluster {
    */
   @Override
   public void stopMachineFaults() {
-    world = world.without(MACHINE_FAULTS);
-    setFaultRates(world);
-    targetedFaults.end();
-    leaderChurn.end();
-    scheduler.after(QUICK_AFTER.toNanos(), this::letMembersCatchUp);
-    boolean isTried = !random.nextBoolean();
-    List<SimulatedHost> drawn = hosts();
-    if (isTried) {
-      Collections.shuffle(drawn, random);
+    faultRates = faultRates.without(MACHINE_FAULTS);
+    setFaultRates(faultRates);
+    targetedFaults.stop();
+    leaderChurn.stop();
+    scheduler.after(MIN_LATENCY_AFTER.toNanos(), this::letMembersCatchUp);
+    boolean checksQuorum = !random.nextBoolean();
+    List<SimulatedHost> shuffledHosts = hosts();
+    if (checksQuorum) {
+      Collections.shuffle(shuffledHosts, random);
     }
-    members.whenLeftAlone(isTried ? () -> tryMajority(drawn) : () -> {});
+    members.stopOperators(checksQuorum ? () -> startQuorumCheck(shuffledHosts) : () -> {});
   }
 
   private void letMembersCatchUp() {
-    if (world.rate(SimulatorFault.CONCURRENT_RECONFIGURATION) > 0 || !members.areSettled()) {
-      world = world.quickest();
-      setFaultRates(world);
+    if (faultRates.rate(SimulatorFault.CONCURRENT_RECONFIGURATION) > 0 || !members.areSettled()) {
+      faultRates = faultRates.withMinLatency();
+      setFaultRates(faultRates);
     }
   }
 
-  private void tryMajority(List<SimulatedHost> drawn) {
+  private void startQuorumCheck(List<SimulatedHost> shuffledHosts) {
     if (!members.areSettled()) {
       return; // The majority is not well defined while members are rejoining.
     }
-    setFaultRates(world.calm());
+    setFaultRates(faultRates.withDriftOnly());
     quorumCheck =
         new QuorumLivenessCheck(
             this,
             system.clientsOf(clientEndpoints(), QUORUM_CHECK_TIMEOUT),
-            drawn,
+            shuffledHosts,
             options.electionTimeout(),
-            breach -> {
-              setFaultRates(world);
-              if (breach != null) {
-                drawn
+            violation -> {
+              setFaultRates(faultRates);
+              if (violation != null) {
+                shuffledHosts
                     .getFirst()
                     .fail(
                         new InvariantViolationException(
-                            ClusterInvariant.MAJORITY_SERVES, breach, About.NOTHING));
+                            ClusterInvariant.MAJORITY_SERVES, violation, About.NOTHING));
               }
             });
-    quorumCheck.begin();
+    quorumCheck.start();
   }
 
   /**
    * Returns a task that delivers {@code message}. The message is dropped if the sender or the
    * receiver has been replaced by a new member in the meantime.
    */
-  Runnable delivery(SimulatedHost from, String to, Object message) {
+  Runnable deliveryTask(SimulatedHost from, String to, Object message) {
     SimulatedHost host = hosts.get(to);
     if (host == null) {
       return () -> {}; // A phantom member, which never starts.
     }
-    int erasures = from.erasures() + host.erasures();
+    int erasures = from.memberGeneration() + host.memberGeneration();
     return () -> {
-      if (!host.isUnplugged() && from.erasures() + host.erasures() == erasures) {
+      if (!host.isUnplugged() && from.memberGeneration() + host.memberGeneration() == erasures) {
         if (watch instanceof Tracer) {
-          watch.happened(
+          watch.onEvent(
               new TraceEvent.MessageArrived(scheduler.nowNanos(), to, from.name, message));
         }
-        host.let(new Arrival(host, from.name, message));
-        targetedFaults.heard(host, message);
+        host.enqueue(new ReceiveTask(host, from.name, message));
+        targetedFaults.onMessage(host, message);
       }
     };
   }
 
   /** The task of handling a received message. */
-  private record Arrival(SimulatedHost host, String from, Object message)
-      implements SimulatedHost.Act {
+  private record ReceiveTask(SimulatedHost host, String from, Object message)
+      implements SimulatedHost.Task {
 
     @Override
-    public void perform() {
-      running(host).receive(from, message);
+    public void run() {
+      requireNode(host).receive(from, message);
     }
 
     @Override
-    public String what() {
+    public String description() {
       return "the message " + message + " of " + from;
     }
   }
 
   @Override
   public Optional<Runnable> failHungNode(StackTraceElement[] trace) {
-    return Optional.ofNullable(acting.get()).map(life -> () -> life.endLoop(trace));
+    return Optional.ofNullable(executingNode.get())
+        .map(incarnation -> () -> incarnation.failAsHung(trace));
   }
 
   /** Returns a new, mutable list of the hosts in order. */
@@ -307,7 +311,7 @@ public final class SimulatedCluster extends VirtualCluster {
     return host(name);
   }
 
-  private static SimulatedNode running(SimulatedHost host) {
+  private static SimulatedNode requireNode(SimulatedHost host) {
     return Objects.requireNonNull(host.node());
   }
 
@@ -319,31 +323,31 @@ public final class SimulatedCluster extends VirtualCluster {
 
   @Override
   public boolean hasViolatedInvariant(String node) {
-    return deaths.get(node) instanceof InvariantViolationException;
+    return exitCauses.get(node) instanceof InvariantViolationException;
   }
 
   @Override
   public Optional<String> exitReason(String node) {
-    return Optional.ofNullable(deaths.get(node)).map(SimulatedCluster::reason);
+    return Optional.ofNullable(exitCauses.get(node)).map(SimulatedCluster::reason);
   }
 
   /** Returns the names of the coverage points that a cluster of {@code system} can reach. */
   static List<String> coveragePointsOf(SimulatedSystem system) {
-    List<String> coveragePoints = new ArrayList<>(system.moments());
+    List<String> coveragePoints = new ArrayList<>(system.coveragePoints());
     if (!coveragePoints.isEmpty() && system.reportsStatus()) {
-      coveragePoints.add(REPLACED_MEANWHILE);
+      coveragePoints.add(STALE_LEADER_RESUMED);
     }
     return coveragePoints;
   }
 
   @Override
-  public SortedMap<String, Long> moments() {
+  public SortedMap<String, Long> coverageCounts() {
     return coveragePoints.counts();
   }
 
   @Override
-  public SortedMap<String, Long> combinations() {
-    return coveragePoints.combinations();
+  public SortedMap<String, Long> coveragePairs() {
+    return coveragePoints.pairFirstSeenNanos();
   }
 
   @Override
@@ -352,10 +356,10 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   @Override
-  public ClusterEffort effort() {
+  public ClusterWorkStats workStats() {
     return invariants
-        .shared(ClusterEffort.Tally.class, ClusterEffort.Tally::new)
-        .with(network.sent());
+        .shared(ClusterWorkStats.Counters.class, ClusterWorkStats.Counters::new)
+        .toStats(network.sentCount());
   }
 
   @Override
@@ -375,8 +379,8 @@ public final class SimulatedCluster extends VirtualCluster {
 
   Map<String, SimulatedConnection> connections() {
     Map<String, SimulatedConnection> connections = new LinkedHashMap<>();
-    hosts.forEach(
-        (node, host) -> connections.put(node, new HostConnection(host, network::carry, scheduler)));
+    hosts.forEach((node, host) ->
+        connections.put(node, new HostConnection(host, network::deliverReliably, scheduler)));
     return connections;
   }
 
@@ -392,7 +396,7 @@ public final class SimulatedCluster extends VirtualCluster {
 
   @Override
   public CompletionStage<Void> startEmpty(String node) {
-    host(node).wipe();
+    host(node).wipeDisk();
     return start(node);
   }
 
@@ -411,7 +415,7 @@ public final class SimulatedCluster extends VirtualCluster {
     return perform(
         "resume " + node,
         () -> {
-          goesOn(host(node));
+          beforeResume(host(node));
           host(node).resume();
         });
   }
@@ -420,15 +424,16 @@ public final class SimulatedCluster extends VirtualCluster {
    * Called just before a node resumes. Records a coverage point if it still claims leadership while
    * another node does too.
    */
-  void goesOn(SimulatedHost host) {
-    if (host.leads() && hosts.values().stream().anyMatch(other -> other != host && other.leads())) {
-      coveragePoints.reached(REPLACED_MEANWHILE, scheduler.nowNanos());
+  void beforeResume(SimulatedHost host) {
+    if (host.claimsLeadership()
+        && hosts.values().stream().anyMatch(other -> other != host && other.claimsLeadership())) {
+      coveragePoints.recordHit(STALE_LEADER_RESUMED, scheduler.nowNanos());
     }
   }
 
   @Override
   public CompletionStage<NodeCondition> condition(String node) {
-    return members.hasVote(node).thenApply(votes -> votes ? host(node).condition() : ABSENT);
+    return members.isVoter(node).thenApply(isVoter -> isVoter ? host(node).condition() : ABSENT);
   }
 
   /**

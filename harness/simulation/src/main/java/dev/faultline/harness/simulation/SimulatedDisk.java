@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedDisk {
 
-  private static final long LONGEST_STALL_NANOS = Duration.ofSeconds(2).toNanos();
-  private static final String FULL = "No space left on device";
-  private static final String FAILING = "Input/output error";
+  private static final long MAX_STALL_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final String ENOSPC_MESSAGE = "No space left on device";
+  private static final String EIO_MESSAGE = "Input/output error";
 
   private final MemoryDirectory directory;
   private final Journal journal = new Journal();
   private final RandomGenerator random;
-  private boolean refuses;
-  private DiskState planned = DiskState.GOOD;
+  private boolean hasInjectedError;
+  private DiskState plannedState = DiskState.HEALTHY;
 
   SimulatedDisk(String name, RandomGenerator random) {
     this.directory = new MemoryDirectory(name);
@@ -43,12 +43,12 @@ final class SimulatedDisk {
 
   /** Applies a planned disk fault, which is in addition to background faults. */
   void setState(DiskState state) {
-    planned = state;
+    plannedState = state;
     repair();
   }
 
-  DiskState planned() {
-    return planned;
+  DiskState plannedState() {
+    return plannedState;
   }
 
   /** Sets the listener that is called after each file change. Null removes it. */
@@ -63,7 +63,7 @@ final class SimulatedDisk {
   /** Returns the content of each file by name, including unsynced changes. */
   Map<String, byte[]> contents() throws IOException {
     Map<String, byte[]> contents = new LinkedHashMap<>();
-    for (String name : directory.names()) {
+    for (String name : directory.fileNames()) {
       try (LogFile file = directory.open(name)) {
         ByteBuffer content = ByteBuffer.allocate((int) file.sizeBytes());
         file.read(content, 0);
@@ -81,18 +81,21 @@ final class SimulatedDisk {
    * Returns a random latency for one fsync. May also inject a disk error that affects later
    * operations.
    */
-  long syncNanos(SimulatorFaultRates world) {
-    if (world.occurs(SimulatorFault.DISK_ERRORS, random)) {
-      refuses = true;
+  long syncNanos(SimulatorFaultRates faultRates) {
+    if (faultRates.occurs(SimulatorFault.DISK_ERRORS, random)) {
+      hasInjectedError = true;
       if (random.nextBoolean()) {
-        directory.failWrites(FULL);
+        directory.failWrites(ENOSPC_MESSAGE);
       } else {
-        directory.failSyncs(FAILING);
+        directory.failSyncs(EIO_MESSAGE);
       }
     }
     long stallNanos =
-        world.occurs(SimulatorFault.STALL, random) ? random.nextLong(LONGEST_STALL_NANOS) : 0;
-    return random.nextLong(world.syncNanos()) + 1 + stallNanos + planned.syncDelay().toNanos();
+        faultRates.occurs(SimulatorFault.STALL, random) ? random.nextLong(MAX_STALL_NANOS) : 0;
+    return random.nextLong(faultRates.maxSyncNanos())
+        + 1
+        + stallNanos
+        + plannedState.syncDelay().toNanos();
   }
 
   /** Replaces the disk with an empty one. */
@@ -101,30 +104,32 @@ final class SimulatedDisk {
     journal.erase();
   }
 
-  void reachPlatter() {
-    directory.reachPlatter();
-    journal.reachPlatter();
+  void completeSyncs() {
+    directory.completeSyncs();
+    journal.completeSyncs();
   }
 
   /**
    * Simulates a power failure: discards unsynced data, except for a prefix whose length {@code
-   * torn} chooses. Half of the planned power failures keep no prefix. Returns a supplier of the
-   * surviving files, for tracing.
+   * tearRandom} chooses. Half of the planned power failures keep no prefix. Returns a supplier of
+   * the surviving files, for tracing.
    */
-  Supplier<List<MachineEvent.LeftFile>> crash(RandomGenerator torn, SimulatorFaultRates world) {
-    Map<String, Integer> written = directory.sizes();
-    RandomGenerator crashRandom = planned.forgetful() && torn.nextBoolean() ? () -> 0 : torn;
+  Supplier<List<MachineEvent.SurvivingFile>> crash(
+      RandomGenerator tearRandom, SimulatorFaultRates faultRates) {
+    Map<String, Integer> sizesBefore = directory.sizes();
+    RandomGenerator crashRandom =
+        plannedState.forgetful() && tearRandom.nextBoolean() ? () -> 0 : tearRandom;
     directory.crash(crashRandom);
     journal.crash(crashRandom);
-    if (!directory.isDamaged() && world.occurs(SimulatorFault.BIT_ROT, random)) {
+    if (!directory.isDamaged() && faultRates.occurs(SimulatorFault.BIT_ROT, random)) {
       var unused = directory.damage(random, name -> true);
     }
-    Map<String, Integer> left = directory.sizes();
+    Map<String, Integer> sizesAfter = directory.sizes();
     return () ->
-        left.entrySet().stream()
+        sizesAfter.entrySet().stream()
             .map(file ->
-                new MachineEvent.LeftFile(
-                    file.getKey(), file.getValue(), written.getOrDefault(file.getKey(), 0)))
+                new MachineEvent.SurvivingFile(
+                    file.getKey(), file.getValue(), sizesBefore.getOrDefault(file.getKey(), 0)))
             .toList();
   }
 
@@ -141,8 +146,8 @@ final class SimulatedDisk {
   }
 
   /** Returns whether an injected disk fault explains why a node exited with {@code cause}. */
-  boolean isToBlameFor(Throwable cause) {
-    if (!refuses && !planned.refuses() && !isDamaged()) {
+  boolean explainsFailure(Throwable cause) {
+    if (!hasInjectedError && !plannedState.returnsErrors() && !isDamaged()) {
       return false;
     }
     for (@Nullable Throwable next = cause; next != null; next = next.getCause()) {
@@ -155,9 +160,9 @@ final class SimulatedDisk {
 
   /** Repairs all background faults and keeps the data. Planned faults remain in effect. */
   void repair() {
-    refuses = false;
-    directory.failWrites(planned.full() ? FULL : null);
-    directory.failSyncs(planned.failing() ? FAILING : null);
+    hasInjectedError = false;
+    directory.failWrites(plannedState.full() ? ENOSPC_MESSAGE : null);
+    directory.failSyncs(plannedState.failing() ? EIO_MESSAGE : null);
     directory.repair();
   }
 
@@ -165,7 +170,7 @@ final class SimulatedDisk {
   private static final class Journal implements SimulatedJournal {
 
     private final List<Object> entries = new ArrayList<>();
-    private int durable;
+    private int durableCount;
 
     @Override
     public void append(Object entry) {
@@ -179,19 +184,19 @@ final class SimulatedDisk {
 
     void erase() {
       entries.clear();
-      durable = 0;
+      durableCount = 0;
     }
 
     /** Makes all appended entries durable. */
-    void reachPlatter() {
-      durable = entries.size();
+    void completeSyncs() {
+      durableCount = entries.size();
     }
 
     /** Discards the unsynced entries, except for a random prefix. */
-    void crash(RandomGenerator torn) {
-      if (durable < entries.size()) {
-        durable += torn.nextInt(entries.size() - durable + 1);
-        entries.subList(durable, entries.size()).clear();
+    void crash(RandomGenerator tearRandom) {
+      if (durableCount < entries.size()) {
+        durableCount += tearRandom.nextInt(entries.size() - durableCount + 1);
+        entries.subList(durableCount, entries.size()).clear();
       }
     }
   }

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedHost implements VirtualCluster.Node {
 
-  private static final String CAME_BACK = "it began anew";
-  private static final String WENT_ON = "it went on after a pause";
+  private static final String RESTARTED_POINT = "it began anew";
+  private static final String RESUMED_POINT = "it went on after a pause";
 
-  private static final long LONGEST_REPAIR_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long MAX_REPAIR_NANOS = Duration.ofSeconds(2).toNanos();
 
   final String name;
   private final SimulatedCluster cluster;
-  private SimulatorFaultRates world;
+  private SimulatorFaultRates faultRates;
   final SimulatedDisk disk;
   final SimulatedClock clock;
 
@@ -34,37 +34,37 @@ final class SimulatedHost implements VirtualCluster.Node {
    * Callbacks that reset the connections of pending calls. A list suffices, since they are few and
    * mostly short-lived.
    */
-  private final List<Runnable> hangUps = new ArrayList<>();
+  private final List<Runnable> crashListeners = new ArrayList<>();
 
   private NodeCondition condition = NodeCondition.DOWN;
   private boolean unplugged;
-  private boolean heldBack;
+  private boolean suspended;
 
   /** Whether the node is down until its disk has been repaired. */
   private boolean awaitsRepair;
 
-  private @Nullable NodeIncarnation life;
-  private int lives;
+  private @Nullable NodeIncarnation incarnation;
+  private int incarnationCount;
 
   /**
    * How often the disk has been wiped. After each wipe, the node is a new member of the cluster.
    */
-  private int erasures;
+  private int memberGeneration;
 
-  SimulatedHost(String name, SimulatedCluster cluster, SimulatorFaultRates world) {
+  SimulatedHost(String name, SimulatedCluster cluster, SimulatorFaultRates faultRates) {
     this.name = name;
     this.cluster = cluster;
-    this.world = world;
+    this.faultRates = faultRates;
     this.disk = new SimulatedDisk(name, cluster.random);
-    this.clock = new SimulatedClock(world, cluster.random);
+    this.clock = new SimulatedClock(faultRates, cluster.random);
   }
 
-  /** Applies the background fault rates in {@code settings}. */
-  void setFaultRates(SimulatorFaultRates settings) {
-    world = settings;
+  /** Applies the background fault rates in {@code rates}. */
+  void setFaultRates(SimulatorFaultRates rates) {
+    faultRates = rates;
     disk.setChangeListener(
-        settings.rate(SimulatorFault.CRASH_AFTER_WRITE) > 0
-            ? kind -> cluster.crashAfterWrite.changed(kind, settings)
+        rates.rate(SimulatorFault.CRASH_AFTER_WRITE) > 0
+            ? kind -> cluster.crashAfterWrite.onFileChange(kind, rates)
             : null);
   }
 
@@ -75,7 +75,7 @@ final class SimulatedHost implements VirtualCluster.Node {
 
   /** Returns whether the node is running, not paused, and connected to the network. */
   boolean isUp() {
-    return condition == NodeCondition.RUNNING && !heldBack && !unplugged;
+    return condition == NodeCondition.RUNNING && !suspended && !unplugged;
   }
 
   @Override
@@ -84,8 +84,8 @@ final class SimulatedHost implements VirtualCluster.Node {
   }
 
   @Override
-  public void unplug(boolean out) {
-    unplugged = out;
+  public void unplug(boolean isUnplugged) {
+    unplugged = isUnplugged;
   }
 
   @Override
@@ -105,34 +105,35 @@ final class SimulatedHost implements VirtualCluster.Node {
 
   @Override
   public DiskState disk() {
-    return disk.planned();
+    return disk.plannedState();
   }
 
   /** Returns the node's current incarnation, or null if it is down. */
   @Nullable SimulatedNode node() {
-    return life == null ? null : life.running();
+    return incarnation == null ? null : incarnation.runningNode();
   }
 
   /** Returns whether the node is alive and claims to be leader. */
-  boolean leads() {
+  boolean claimsLeadership() {
     SimulatedNode node = node();
     return node != null && node.status().claimsLeadership();
   }
 
   @Override
   public void start() {
-    if (life != null) {
+    if (incarnation != null) {
       return;
     }
-    NodeIncarnation begun = new NodeIncarnation(this, cluster);
-    life = begun;
-    lives++;
+    NodeIncarnation started = new NodeIncarnation(this, cluster);
+    incarnation = started;
+    incarnationCount++;
     condition = NodeCondition.RUNNING;
     boolean repaired = awaitsRepair;
     awaitsRepair = false;
-    begun.perform(() -> {
-      begun.runs(cluster.simulate(begun));
-      begun.report(() -> new NodeEvent.Began(begun.worldNanos(), name, lives, repaired));
+    started.enqueue(() -> {
+      started.setNode(cluster.startNode(started));
+      started.report(
+          () -> new NodeEvent.Started(started.trueTimeNanos(), name, incarnationCount, repaired));
       if (disk.isDamaged()) {
         throw new InvariantViolationException(
             ClusterInvariant.DAMAGE_NOTICED,
@@ -140,8 +141,8 @@ final class SimulatedHost implements VirtualCluster.Node {
             About.NOTHING.withNodes(name));
       }
     });
-    disk.reachPlatter();
-    cluster.targetedFaults.reached(this, CAME_BACK);
+    disk.completeSyncs();
+    cluster.targetedFaults.onCoveragePoint(this, RESTARTED_POINT);
   }
 
   /**
@@ -153,54 +154,54 @@ final class SimulatedHost implements VirtualCluster.Node {
     disk.repair();
     awaitsRepair = true;
     cluster.scheduler.after(
-        cluster.random.nextLong(LONGEST_REPAIR_NANOS),
+        cluster.random.nextLong(MAX_REPAIR_NANOS),
         () -> {
           // Otherwise healing the planned fault restarts it.
-          if (awaitsRepair && !disk.planned().refuses()) {
+          if (awaitsRepair && !disk.plannedState().returnsErrors()) {
             start();
           }
         });
   }
 
   /** Crashes the node immediately, as in a power failure, and discards its unsynced writes. */
-  void crash(NodeCondition after) {
-    boolean lived = life != null;
-    life = null;
-    condition = after;
+  void crash(NodeCondition newCondition) {
+    boolean wasRunning = incarnation != null;
+    incarnation = null;
+    condition = newCondition;
     awaitsRepair = false;
-    Supplier<List<MachineEvent.LeftFile>> files = disk.crash(cluster.random, world);
-    if (lived) {
+    Supplier<List<MachineEvent.SurvivingFile>> files = disk.crash(cluster.random, faultRates);
+    if (wasRunning) {
       cluster.report(
           () -> new MachineEvent.LostPower(cluster.scheduler.nowNanos(), name, files.get()));
     }
-    List<Runnable> callers = List.copyOf(hangUps);
-    hangUps.clear();
-    callers.forEach(Runnable::run);
+    List<Runnable> listeners = List.copyOf(crashListeners);
+    crashListeners.clear();
+    listeners.forEach(Runnable::run);
   }
 
   /**
    * Crashes the node and wipes its disk. The next incarnation joins the cluster as a new member.
    */
-  void erase() {
+  void resetAsNewMember() {
     crash(NodeCondition.DOWN);
     disk.erase();
-    erasures++;
+    memberGeneration++;
   }
 
   /** Wipes the disk of this crashed node, which then starts as if for the first time. */
-  void wipe() {
+  void wipeDisk() {
     disk.erase();
   }
 
-  int erasures() {
-    return erasures;
+  int memberGeneration() {
+    return memberGeneration;
   }
 
   /** Crashes the node, and reports it as having exited unexpectedly with {@code cause}. */
   void fail(Throwable cause) {
     cluster.report(() -> new NodeEvent.Failed(cluster.scheduler.nowNanos(), name, cause));
     crash(NodeCondition.EXITED);
-    cluster.died(name, cause);
+    cluster.onUnexpectedExit(name, cause);
   }
 
   @Override
@@ -214,46 +215,47 @@ final class SimulatedHost implements VirtualCluster.Node {
   public void resume() {
     if (condition == NodeCondition.PAUSED) {
       condition = NodeCondition.RUNNING;
-      goOn();
-      cluster.targetedFaults.reached(this, WENT_ON);
+      runPendingTasks();
+      cluster.targetedFaults.onCoveragePoint(this, RESUMED_POINT);
     }
   }
 
   /** Pauses or resumes the node, independently of pauses in the fault plan. */
-  void holdBack(boolean back) {
-    if (back != heldBack) {
-      struck(back ? "stands still" : "goes on");
+  void setSuspended(boolean suspend) {
+    if (suspend != suspended) {
+      traceFault(suspend ? "stands still" : "goes on");
     }
-    heldBack = back;
-    goOn();
+    suspended = suspend;
+    runPendingTasks();
   }
 
   /** Emits a trace event for a fault that the simulator injects into this node. */
-  void struck(String what) {
-    cluster.report(() -> new MachineEvent.Struck(cluster.scheduler.nowNanos(), name, what));
+  void traceFault(String description) {
+    cluster.report(
+        () -> new MachineEvent.FaultChanged(cluster.scheduler.nowNanos(), name, description));
   }
 
-  boolean standsStill() {
-    return condition == NodeCondition.PAUSED || heldBack;
+  boolean isPaused() {
+    return condition == NodeCondition.PAUSED || suspended;
   }
 
-  private void goOn() {
-    if (life != null) {
-      life.goOn();
+  private void runPendingTasks() {
+    if (incarnation != null) {
+      incarnation.runPendingTasks();
     }
   }
 
-  /** Returns whether {@code some} is the node's current incarnation. */
-  boolean lives(NodeIncarnation some) {
-    return life == some;
+  /** Returns whether {@code candidate} is the node's current incarnation. */
+  boolean isCurrent(NodeIncarnation candidate) {
+    return incarnation == candidate;
   }
 
   /** Handles an exception that has terminated the node. */
-  void endedBy(Throwable end) {
-    if (disk.isToBlameFor(end)) {
+  void onNodeException(Throwable cause) {
+    if (disk.explainsFailure(cause)) {
       awaitRepair();
     } else {
-      fail(end);
+      fail(cause);
     }
   }
 
@@ -263,24 +265,24 @@ final class SimulatedHost implements VirtualCluster.Node {
     start();
   }
 
-  SimulatorFaultRates world() {
-    return world;
+  SimulatorFaultRates faultRates() {
+    return faultRates;
   }
 
   /** A task that the node executes. */
-  interface Act {
-    void perform() throws IOException;
+  interface Task {
+    void run() throws IOException;
 
     /** Describes the task for error messages. */
-    default String what() {
+    default String description() {
       return "its startup, a client request or a background task";
     }
   }
 
   /** Queues a task for the node. The task is dropped if the node is down. */
-  void let(Act act) {
-    if (life != null) {
-      life.perform(act);
+  void enqueue(Task task) {
+    if (incarnation != null) {
+      incarnation.enqueue(task);
     }
   }
 
@@ -288,18 +290,18 @@ final class SimulatedHost implements VirtualCluster.Node {
    * Runs an externally visible effect of the node once its disk has finished. The effect is dropped
    * if the node crashes first.
    */
-  void emit(Runnable effect) {
-    if (life != null) {
-      life.emit(effect);
+  void runAfterDiskIdle(Runnable effect) {
+    if (incarnation != null) {
+      incarnation.runAfterDiskIdle(effect);
     }
   }
 
-  /** Registers {@code hangUp} to run when the node's current incarnation crashes. */
-  void whenGone(Runnable hangUp) {
-    hangUps.add(hangUp);
+  /** Registers {@code listener} to run when the node's current incarnation crashes. */
+  void addCrashListener(Runnable listener) {
+    crashListeners.add(listener);
   }
 
-  void forget(Runnable hangUp) {
-    hangUps.remove(hangUp);
+  void removeCrashListener(Runnable listener) {
+    crashListeners.remove(listener);
   }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedMembers implements MemberChanges.Hosts {
 
   /** The timeout of a membership change and, below, the delay before it is retried. */
-  private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
@@ -38,21 +38,21 @@ final class SimulatedMembers implements MemberChanges.Hosts {
   SimulatedMembers(
       SimulatedCluster cluster,
       SimulatedSystem system,
-      SimulatorFaultRates world,
+      SimulatorFaultRates faultRates,
       Duration electionTimeout) {
     this.cluster = cluster;
-    Function<Boolean, Optional<Membership>> amongOthers =
-        learners -> system.simulatedOperator(cluster.connections(), learners, AGREEMENT_TIMEOUT);
+    Function<Boolean, Optional<Membership>> operatorClient =
+        learners -> system.simulatedOperator(cluster.connections(), learners, CHANGE_TIMEOUT);
     boolean hasOperators =
-        world.rate(SimulatorFault.CONCURRENT_RECONFIGURATION) > 0
+        faultRates.rate(SimulatorFault.CONCURRENT_RECONFIGURATION) > 0
             && cluster.nodes().size() > 1 // The only member cannot be removed.
-            && amongOthers.apply(true).isPresent();
+            && operatorClient.apply(true).isPresent();
     this.reconfiguration =
         hasOperators
             ? new ConcurrentReconfiguration(
                 cluster.nodes(),
-                amongOthers.andThen(Optional::orElseThrow),
-                cluster.targetedFaults::hitAny,
+                operatorClient.andThen(Optional::orElseThrow),
+                cluster.targetedFaults::pauseRandomNode,
                 cluster.scheduler,
                 cluster.random,
                 2 * electionTimeout.toNanos())
@@ -61,8 +61,8 @@ final class SimulatedMembers implements MemberChanges.Hosts {
     // directly, because a phantom member may occupy the only learner slot.
     this.changes =
         (hasOperators
-                ? amongOthers.apply(false)
-                : system.simulatedMembership(cluster.connections(), AGREEMENT_TIMEOUT))
+                ? operatorClient.apply(false)
+                : system.simulatedMembership(cluster.connections(), CHANGE_TIMEOUT))
             .map(membership ->
                 new MemberChanges(
                     cluster.nodes(),
@@ -75,40 +75,42 @@ final class SimulatedMembers implements MemberChanges.Hosts {
   /** Starts the operators, if there are any. */
   void startBackgroundFaults() {
     if (reconfiguration != null) {
-      reconfiguration.begin();
+      reconfiguration.start();
     }
   }
 
-  /** Tells the operators to finish their current changes, and runs {@code then} when they have. */
-  void whenLeftAlone(Runnable then) {
+  /**
+   * Tells the operators to finish their current changes, and runs {@code onStopped} when they have.
+   */
+  void stopOperators(Runnable onStopped) {
     if (reconfiguration == null) {
-      then.run();
+      onStopped.run();
     } else {
-      reconfiguration.end(this::areSettled, then);
+      reconfiguration.stop(this::areSettled, onStopped);
     }
   }
 
   /** Returns whether the planned fault has no membership change in progress or pending. */
   boolean areSettled() {
-    return changes == null || changes.areOver();
+    return changes == null || changes.isIdle();
   }
 
   /** Returns whether the planned fault or an operator is removing or re-adding {@code node}. */
   boolean isChanging(String node) {
-    return (changes != null && !changes.isSettled(node))
-        || (reconfiguration != null && reconfiguration.areAt(node));
+    return (changes != null && !changes.isFullMember(node))
+        || (reconfiguration != null && reconfiguration.isChanging(node));
   }
 
   /** Returns whether {@code node} is a voter, as far as the planned fault is concerned. */
-  CompletionStage<Boolean> hasVote(String node) {
-    return changes == null || changes.isSettled(node)
+  CompletionStage<Boolean> isVoter(String node) {
+    return changes == null || changes.isFullMember(node)
         ? CompletableFuture.completedFuture(true)
-        : changes.hasVote(node);
+        : changes.isVoter(node);
   }
 
   /** Removes {@code node} from the cluster. Returns empty if the membership is fixed. */
   Optional<CompletionStage<Void>> leave(String node) {
-    return Optional.ofNullable(changes).map(all -> all.leave(node));
+    return Optional.ofNullable(changes).map(memberChanges -> memberChanges.leave(node));
   }
 
   /** Adds {@code node} back as a new member. Returns empty if the membership is fixed. */
@@ -116,7 +118,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
     if (reconfiguration != null) {
       startAndResume(node); // Operators may have re-added it, so the quorum may need it.
     }
-    return Optional.ofNullable(changes).map(all -> all.join(node));
+    return Optional.ofNullable(changes).map(memberChanges -> memberChanges.join(node));
   }
 
   /** Starts {@code node}, unless it is running or its disk is about to be wiped. */
@@ -132,12 +134,12 @@ final class SimulatedMembers implements MemberChanges.Hosts {
   }
 
   @Override
-  public CompletionStage<Void> mayEnd(String node, boolean may) {
+  public CompletionStage<Void> setExitAllowed(String node, boolean allowed) {
     return DONE; // An unexpected exit is a defect even during a membership change.
   }
 
   @Override
-  public CompletionStage<Void> startJoining(String node, List<String> all) {
+  public CompletionStage<Void> startJoining(String node, List<String> members) {
     startAndResume(node);
     return DONE;
   }
@@ -151,22 +153,22 @@ final class SimulatedMembers implements MemberChanges.Hosts {
   @Override
   public CompletionStage<Void> erase(String node) {
     SimulatedHost host = cluster.host(node);
-    ConcurrentReconfiguration others = reconfiguration;
-    if (others == null) {
-      host.erase();
+    ConcurrentReconfiguration operators = reconfiguration;
+    if (operators == null) {
+      host.resetAsNewMember();
       return DONE;
     }
-    return others
+    return operators
         .remove(node)
         .thenCompose(unused -> {
           host.crash(NodeCondition.DOWN);
           beingErased.add(node);
-          return others.isGone(node);
+          return operators.isRemoved(node);
         })
-        .thenCompose(isGone -> {
+        .thenCompose(isRemoved -> {
           beingErased.remove(node);
-          if (isGone) {
-            host.erase();
+          if (isRemoved) {
+            host.resetAsNewMember();
             return DONE;
           }
           host.start();

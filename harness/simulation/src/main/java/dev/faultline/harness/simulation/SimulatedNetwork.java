@@ -28,64 +28,66 @@ public final class SimulatedNetwork {
    * The exclusive upper bound on how many messages of the same type overtake a delayed duplicate
    * before it is delivered.
    */
-  private static final int MAX_LET_PASS = 4;
+  private static final int MAX_OVERTAKING_MESSAGES = 4;
 
   /**
    * A delayed duplicate that arrives just before a newer message of the same type, for which it may
    * be mistaken.
    */
-  private static final class LateCopy {
+  private static final class DelayedDuplicate {
     private final Link link;
     private final Class<?> kind;
     private final Runnable arrival;
-    private final long endNanos;
-    private int letPass;
+    private final long expiryNanos;
+    private int messagesToSkip;
 
-    LateCopy(Link link, Class<?> kind, Runnable arrival, long endNanos, int letPass) {
+    DelayedDuplicate(
+        Link link, Class<?> kind, Runnable arrival, long expiryNanos, int messagesToSkip) {
       this.link = link;
       this.kind = kind;
       this.arrival = arrival;
-      this.endNanos = endNanos;
-      this.letPass = letPass;
+      this.expiryNanos = expiryNanos;
+      this.messagesToSkip = messagesToSkip;
     }
   }
 
   private final Scheduler scheduler;
   private final RandomGenerator random;
-  private final Rarity rarity = new Rarity();
-  private final CallInjector calls = new CallInjector();
-  private SimulatorFaultRates world;
+  private final MessageRarity rarity = new MessageRarity();
+  private final CallInjector callInjector = new CallInjector();
+  private SimulatorFaultRates faultRates;
   private Map<Link, LinkState> states = Map.of();
 
   /** The node that a background fault has isolated, or null. */
   private @Nullable String isolated;
 
-  private boolean mute;
-  private boolean deaf;
+  private boolean dropsOutgoing;
+  private boolean dropsIncoming;
 
-  private long sent;
+  private long sentCount;
   private @Nullable Tracer tracer;
 
-  private record Hit(Link link, LinkEffect effect) {}
+  private record EffectKey(Link link, LinkEffect effect) {}
 
   /** The number of messages that planned faults have affected. Never iterated. */
-  private final Map<Hit, Long> affected = new HashMap<>();
+  private final Map<EffectKey, Long> affected = new HashMap<>();
 
   /** The pending delayed duplicate, or null. */
-  private @Nullable LateCopy lateCopy;
+  private @Nullable DelayedDuplicate delayedDuplicate;
 
   /** Creates a network in which all links are healthy. */
-  public SimulatedNetwork(Scheduler scheduler, RandomGenerator random, SimulatorFaultRates world) {
+  public SimulatedNetwork(
+      Scheduler scheduler, RandomGenerator random, SimulatorFaultRates faultRates) {
     this.scheduler = scheduler;
     this.random = random;
-    this.world = world;
+    this.faultRates = faultRates;
   }
 
-  /** Applies the latency and background fault rates in {@code settings}. */
-  public void setFaultRates(SimulatorFaultRates settings) {
-    world = settings;
+  /** Applies the latency and background fault rates in {@code rates}. */
+  public void setFaultRates(SimulatorFaultRates rates) {
+    faultRates = rates;
     if (tracer != null) {
-      tracer.onRates(settings);
+      tracer.onRates(rates);
     }
   }
 
@@ -105,41 +107,42 @@ public final class SimulatedNetwork {
   }
 
   /** Returns the injector of faults into the calls on TCP connections. */
-  public CallInjector calls() {
-    return calls;
+  public CallInjector callInjector() {
+    return callInjector;
   }
 
   /** Sets the state of all links. Links that are not listed become healthy. */
-  public void shape(Map<Link, LinkState> newStates) {
+  public void setLinkStates(Map<Link, LinkState> newStates) {
     states = new HashMap<>(newStates); // Never iterated.
   }
 
   /**
-   * Drops a node's outgoing messages, its incoming messages or both, until {@link #joinAll} is
+   * Drops a node's outgoing messages, its incoming messages or both, until {@link #endIsolation} is
    * called. Probes are not affected.
    */
-  void isolate(String node, boolean isMute, boolean isDeaf) {
+  void isolate(String node, boolean outgoing, boolean incoming) {
     isolated = node;
-    mute = isMute;
-    deaf = isDeaf;
+    dropsOutgoing = outgoing;
+    dropsIncoming = incoming;
   }
 
-  void joinAll() {
+  void endIsolation() {
     isolated = null;
   }
 
-  private boolean isLost(String from, String to) {
-    return isolated != null && ((mute && from.equals(isolated)) || (deaf && to.equals(isolated)));
+  private boolean isDroppedByIsolation(String from, String to) {
+    return isolated != null
+        && ((dropsOutgoing && from.equals(isolated)) || (dropsIncoming && to.equals(isolated)));
   }
 
   /** Returns the number of messages and TCP segments sent, including lost ones. */
-  public long sent() {
-    return sent;
+  public long sentCount() {
+    return sentCount;
   }
 
   /** Returns how many messages on {@code link} have suffered {@code effect} from planned faults. */
   public long affectedMessages(Link link, LinkEffect effect) {
-    return affected.getOrDefault(new Hit(link, effect), 0L);
+    return affected.getOrDefault(new EffectKey(link, effect), 0L);
   }
 
   /**
@@ -147,9 +150,9 @@ public final class SimulatedNetwork {
    *
    * @param link the link, or null if the message is not to be counted
    */
-  private boolean count(@Nullable Link link, LinkEffect effect, boolean isAffected) {
+  private boolean countIfAffected(@Nullable Link link, LinkEffect effect, boolean isAffected) {
     if (isAffected && link != null) {
-      affected.merge(new Hit(link, effect), 1L, Long::sum);
+      affected.merge(new EffectKey(link, effect), 1L, Long::sum);
     }
     return isAffected;
   }
@@ -170,27 +173,28 @@ public final class SimulatedNetwork {
    * @param kind the message type
    */
   public void send(String from, String to, Class<?> kind, int sizeBytes, Runnable arrival) {
-    sent++;
+    sentCount++;
     Link link = states.isEmpty() ? null : new Link(from, to); // Most messages need none.
     LinkState state = link == null ? LinkState.HEALTHY : state(link);
-    if (count(link, LinkEffect.DROP, state.cut())
-        || isLost(from, to)
-        || (hits(SimulatorFault.LOSS, kind) && allows(InjectedFault.Kind.DROP, from, to, 0))) {
+    if (countIfAffected(link, LinkEffect.DROP, state.cut())
+        || isDroppedByIsolation(from, to)
+        || (faultOccurs(SimulatorFault.LOSS, kind)
+            && allows(InjectedFault.Kind.DROP, from, to, 0))) {
       return;
     }
-    long delayNanos = hopNanos() + heldUpNanos(link, state, sizeBytes);
-    if (hits(SimulatorFault.DELAY, kind)) {
-      delayNanos += randomDelay(from, to, random.nextLong(world.longestDelayNanos()));
+    long delayNanos = randomLatencyNanos() + plannedDelayNanos(link, state, sizeBytes);
+    if (faultOccurs(SimulatorFault.DELAY, kind)) {
+      delayNanos += randomDelay(from, to, random.nextLong(faultRates.maxDelayNanos()));
     }
-    if (count(link, LinkEffect.RESET, breaks(state, delayNanos))) {
+    if (countIfAffected(link, LinkEffect.RESET, resetOccurs(state, delayNanos))) {
       return;
     }
-    if (lateCopy != null && lateCopy.kind == kind) {
-      bringCopy(lateCopy, from, to, delayNanos);
+    if (delayedDuplicate != null && delayedDuplicate.kind == kind) {
+      deliverDuplicateIfDue(delayedDuplicate, from, to, delayNanos);
     }
     scheduler.after(delayNanos, arrival);
-    if (hits(SimulatorFault.DUPLICATION, kind)) {
-      repeat(new Link(from, to), kind, arrival, delayNanos);
+    if (faultOccurs(SimulatorFault.DUPLICATION, kind)) {
+      scheduleDuplicate(new Link(from, to), kind, arrival, delayNanos);
     }
   }
 
@@ -199,26 +203,31 @@ public final class SimulatedNetwork {
    * the delayed ones are timed to arrive when the receiver expects another message of the same
    * type.
    */
-  private void repeat(Link link, Class<?> kind, Runnable arrival, long delayNanos) {
+  private void scheduleDuplicate(Link link, Class<?> kind, Runnable arrival, long delayNanos) {
     if (random.nextBoolean()) {
-      scheduler.after(delayNanos + hopNanos(), arrival);
-    } else if (isFree(lateCopy) && random.nextBoolean()) {
-      long endNanos = scheduler.nowNanos() + world.longestDelayNanos();
-      lateCopy = new LateCopy(link, kind, arrival, endNanos, random.nextInt(MAX_LET_PASS));
+      scheduler.after(delayNanos + randomLatencyNanos(), arrival);
+    } else if (isAbsentOrExpired(delayedDuplicate) && random.nextBoolean()) {
+      long expiryNanos = scheduler.nowNanos() + faultRates.maxDelayNanos();
+      delayedDuplicate =
+          new DelayedDuplicate(
+              link, kind, arrival, expiryNanos, random.nextInt(MAX_OVERTAKING_MESSAGES));
     } else {
-      scheduler.after(delayNanos + random.nextLong(world.longestDelayNanos()) + 1, arrival);
+      scheduler.after(delayNanos + random.nextLong(faultRates.maxDelayNanos()) + 1, arrival);
     }
   }
 
-  private boolean isFree(@Nullable LateCopy copy) {
-    return copy == null || scheduler.nowNanos() > copy.endNanos; // Duplicates may be lost too.
+  private boolean isAbsentOrExpired(@Nullable DelayedDuplicate copy) {
+    return copy == null || scheduler.nowNanos() > copy.expiryNanos; // Duplicates may be lost too.
   }
 
-  private void bringCopy(LateCopy copy, String from, String to, long delayNanos) {
-    if (isFree(copy)) {
-      lateCopy = null;
-    } else if (copy.link.from().equals(from) && copy.link.to().equals(to) && copy.letPass-- == 0) {
-      lateCopy = null;
+  private void deliverDuplicateIfDue(
+      DelayedDuplicate copy, String from, String to, long delayNanos) {
+    if (isAbsentOrExpired(copy)) {
+      delayedDuplicate = null;
+    } else if (copy.link.from().equals(from)
+        && copy.link.to().equals(to)
+        && copy.messagesToSkip-- == 0) {
+      delayedDuplicate = null;
       scheduler.after(delayNanos, copy.arrival);
     }
   }
@@ -228,18 +237,19 @@ public final class SimulatedNetwork {
    * random loss or delay is modelled as a retransmission, which holds up all later segments. Each
    * adds at most one retransmission timeout.
    */
-  public OptionalLong pieceNanos(Link link, int sizeBytes) {
-    sent++;
+  public OptionalLong segmentLatencyNanos(Link link, int sizeBytes) {
+    sentCount++;
     LinkState state = state(link);
-    if (count(link, LinkEffect.DROP, state.cut()) || isLost(link.from(), link.to())) {
+    if (countIfAffected(link, LinkEffect.DROP, state.cut())
+        || isDroppedByIsolation(link.from(), link.to())) {
       return OptionalLong.empty();
     }
-    long nanos = hopNanos() + heldUpNanos(link, state, sizeBytes);
-    if (world.occurs(SimulatorFault.LOSS, random)) {
+    long nanos = randomLatencyNanos() + plannedDelayNanos(link, state, sizeBytes);
+    if (faultRates.occurs(SimulatorFault.LOSS, random)) {
       nanos += randomDelay(link.from(), link.to(), RETRANSMIT_NANOS);
     }
-    if (world.occurs(SimulatorFault.DELAY, random)) {
-      long delayNanos = Math.min(random.nextLong(world.longestDelayNanos()), RETRANSMIT_NANOS);
+    if (faultRates.occurs(SimulatorFault.DELAY, random)) {
+      long delayNanos = Math.min(random.nextLong(faultRates.maxDelayNanos()), RETRANSMIT_NANOS);
       nanos += randomDelay(link.from(), link.to(), delayNanos);
     }
     return OptionalLong.of(nanos);
@@ -249,16 +259,16 @@ public final class SimulatedNetwork {
    * Decides at random whether the planned state of {@code link} drops a message that is not
    * retransmitted.
    */
-  public boolean loses(Link link) {
-    return count(link, LinkEffect.LOSS, happens(state(link).stallProbability()));
+  public boolean shouldDrop(Link link) {
+    return countIfAffected(link, LinkEffect.LOSS, withProbability(state(link).stallProbability()));
   }
 
   /**
    * Decides at random whether the planned state of {@code link} resets a connection within {@code
    * nanos}.
    */
-  public boolean resets(Link link, long nanos) {
-    return count(link, LinkEffect.RESET, breaks(state(link), nanos));
+  public boolean shouldReset(Link link, long nanos) {
+    return countIfAffected(link, LinkEffect.RESET, resetOccurs(state(link), nanos));
   }
 
   /**
@@ -266,17 +276,17 @@ public final class SimulatedNetwork {
    * free of faults. Completes with the round-trip time in nanoseconds, or never if the probe is
    * lost.
    *
-   * @param answers returns whether the node responds when the probe arrives
+   * @param isResponsive returns whether the node responds when the probe arrives
    */
-  public CompletionStage<Long> probe(Link link, int payloadBytes, BooleanSupplier answers) {
+  public CompletionStage<Long> probe(Link link, int payloadBytes, BooleanSupplier isResponsive) {
     CompletableFuture<Long> roundTrip = new CompletableFuture<>();
     LinkState state = state(link);
-    long nanos = 2 * hopNanos() + heldUpNanos(null, state, payloadBytes);
-    if (!state.cut() && !breaks(state, nanos)) {
+    long nanos = 2 * randomLatencyNanos() + plannedDelayNanos(null, state, payloadBytes);
+    if (!state.cut() && !resetOccurs(state, nanos)) {
       scheduler.after(
           nanos,
           () -> {
-            if (answers.getAsBoolean()) {
+            if (isResponsive.getAsBoolean()) {
               roundTrip.complete(nanos);
             }
           });
@@ -285,15 +295,15 @@ public final class SimulatedNetwork {
   }
 
   /** Delivers something over a path that is free of faults, such as a client's. */
-  void carry(Runnable arrival) {
-    scheduler.after(hopNanos(), arrival);
+  void deliverReliably(Runnable arrival) {
+    scheduler.after(randomLatencyNanos(), arrival);
   }
 
-  private long hopNanos() {
-    return random.nextLong(world.hopNanos()) + 1;
+  private long randomLatencyNanos() {
+    return random.nextLong(faultRates.maxLatencyNanos()) + 1;
   }
 
-  private long heldUpNanos(@Nullable Link link, LinkState state, int sizeBytes) {
+  private long plannedDelayNanos(@Nullable Link link, LinkState state, int sizeBytes) {
     if (state.equals(LinkState.HEALTHY)) {
       return 0; // The common case.
     }
@@ -303,7 +313,7 @@ public final class SimulatedNetwork {
       nanos += random.nextLong(-jitterNanos, jitterNanos + 1);
     }
     long stallNanos =
-        count(link, LinkEffect.LOSS, happens(state.stallProbability()))
+        countIfAffected(link, LinkEffect.LOSS, withProbability(state.stallProbability()))
             ? state.stall().toNanos()
             : 0;
     if (state.bytesPerSecond() > 0) {
@@ -312,7 +322,7 @@ public final class SimulatedNetwork {
     if (state.pieceBytes() > 0) {
       nanos += state.pieceDelay().toNanos() * Math.ceilDiv(sizeBytes, state.pieceBytes());
     }
-    count(link, LinkEffect.DELAY, nanos > 0);
+    countIfAffected(link, LinkEffect.DELAY, nanos > 0);
     return Math.max(nanos + stallNanos, 0);
   }
 
@@ -320,31 +330,32 @@ public final class SimulatedNetwork {
    * Decides at random whether a connection reset drops a message in flight. The probability grows
    * with its delay.
    */
-  private boolean breaks(LinkState state, long delayNanos) {
-    long everyNanos = state.resetEvery().toNanos();
-    return everyNanos > 0 && happens((double) delayNanos / everyNanos);
+  private boolean resetOccurs(LinkState state, long delayNanos) {
+    long resetIntervalNanos = state.resetEvery().toNanos();
+    return resetIntervalNanos > 0 && withProbability((double) delayNanos / resetIntervalNanos);
   }
 
   /**
    * Decides at random whether {@code fault} hits a message. If the fault is targeted, rare message
    * types are hit more often.
    */
-  private boolean hits(SimulatorFault fault, Class<?> kind) {
-    double share = world.rate(fault);
-    if (share == 0) {
+  private boolean faultOccurs(SimulatorFault fault, Class<?> kind) {
+    double probability = faultRates.rate(fault);
+    if (probability == 0) {
       return false; // Consumes no random number for a disabled fault.
     }
-    double drawn = random.nextDouble();
-    return world.aimed().contains(fault)
-        ? drawn < share * Rarity.MOST && drawn < share * rarity.of(kind)
-        : drawn < share;
+    double sample = random.nextDouble();
+    return faultRates.rarityWeighted().contains(fault)
+        ? sample < probability * MessageRarity.MAX_RARITY
+            && sample < probability * rarity.recordAndGetRarity(kind)
+        : sample < probability;
   }
 
   /**
    * Returns true with the given probability. Consumes no random number if that is 0, which keeps
    * fault-free runs fast.
    */
-  private boolean happens(double probability) {
+  private boolean withProbability(double probability) {
     return probability > 0 && random.nextDouble() < probability;
   }
 }

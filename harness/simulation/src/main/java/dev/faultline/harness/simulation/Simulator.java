@@ -23,8 +23,8 @@ public interface Simulator {
     private static final long serialVersionUID = 1;
 
     /** Creates an exception from a description of the hang and a suggested remedy. */
-    public HangException(String what, String remedy) {
-      super(what, remedy);
+    public HangException(String message, String remedy) {
+      super(message, remedy);
     }
   }
 
@@ -60,11 +60,11 @@ public interface Simulator {
    *
    * @throws EnvironmentException if the system's nodes cannot be simulated
    */
-  VirtualCluster create(List<String> nodes, Surroundings surroundings)
+  VirtualCluster create(List<String> nodes, SimulationContext context)
       throws EnvironmentException, IOException;
 
   /**
-   * Runs the event loop until {@code isOver} returns true. An exception from a task is rethrown.
+   * Runs the event loop until {@code isDone} returns true. An exception from a task is rethrown.
    *
    * @param cluster supplies the run's cluster, once it exists; called from any thread
    * @throws EnvironmentException if the run cannot continue, for example because it hangs
@@ -72,6 +72,6 @@ public interface Simulator {
   void runUntil(
       VirtualScheduler scheduler,
       Supplier<Optional<VirtualCluster>> cluster,
-      BooleanSupplier isOver)
+      BooleanSupplier isDone)
       throws EnvironmentException;
 }

@@ -99,12 +99,12 @@ public enum SimulatorFault {
           LEADER_CHURN);
 
   private final double maxRate;
-  private final String storedWord;
+  private final String storedName;
   private final String description;
 
-  SimulatorFault(double maxRate, String storedWord, String description) {
+  SimulatorFault(double maxRate, String storedName, String description) {
     this.maxRate = maxRate;
-    this.storedWord = storedWord;
+    this.storedName = storedName;
     this.description = description;
   }
 
@@ -114,13 +114,13 @@ public enum SimulatorFault {
   }
 
   /** Returns the name that {@code --with} and {@code --without} use. */
-  public String word() {
+  public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Returns the name in stored results, which is also accepted as an alias of {@link #word}. */
-  public String storedWord() {
-    return storedWord;
+  /** Returns the name in stored results, which is also accepted as an alias of {@link #label}. */
+  public String storedName() {
+    return storedName;
   }
 
   /** Returns what the fault does, in one or two sentences for users. */

@@ -21,8 +21,8 @@ import java.util.random.RandomGenerator;
  */
 final class TargetedFaults {
 
-  private static final int POWER_ONE_IN = 4;
-  private static final int ONLY_DEAF_ONE_IN = 3;
+  private static final int POWER_LOSS_ONE_IN = 4;
+  private static final int INCOMING_ONLY_ONE_IN = 3;
 
   /**
    * The election timeout divided by this is a short delay: long enough for a few messages, but not
@@ -31,38 +31,38 @@ final class TargetedFaults {
   private static final int SHORT_DELAYS_PER_TIMEOUT = 20;
 
   /** The maximum duration of a fault, in election timeouts. */
-  private static final int LONGEST_TIMEOUTS = 4;
+  private static final int MAX_FAULT_TIMEOUTS = 4;
 
   private final SimulatedCluster cluster;
   private final Scheduler scheduler;
   private final RandomGenerator random;
-  private final long electionNanos;
+  private final long electionTimeoutNanos;
 
   /** How often each coverage point was reached. Never iterated, so its order does not matter. */
-  private final Map<String, Integer> known = new HashMap<>();
+  private final Map<String, Integer> hitCounts = new HashMap<>();
 
-  private final Rarity messages = new Rarity();
-  private final List<Scheduler.Timer> ahead = new ArrayList<>();
-  private long restEndNanos;
+  private final MessageRarity messageRarity = new MessageRarity();
+  private final List<Scheduler.Timer> timers = new ArrayList<>();
+  private long cooldownEndNanos;
 
   /** Whether the next isolated leader is also paused. This alternates. */
-  private boolean sleeps;
+  private boolean pauseNextLeader;
 
   TargetedFaults(SimulatedCluster cluster, Duration electionTimeout) {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler;
     this.random = cluster.random;
-    this.electionNanos = electionTimeout.toNanos();
+    this.electionTimeoutNanos = electionTimeout.toNanos();
   }
 
   /**
    * Called when a node receives a message. A rare message type, such as a snapshot chunk, counts as
    * a coverage point.
    */
-  void heard(SimulatedHost host, Object message) {
-    if (host.world().rate(SimulatorFault.TARGETED_FAULTS) > 0
-        && messages.of(message.getClass()) == Rarity.MOST) {
-      reached(host, message.getClass().getName());
+  void onMessage(SimulatedHost host, Object message) {
+    if (host.faultRates().rate(SimulatorFault.TARGETED_FAULTS) > 0
+        && messageRarity.recordAndGetRarity(message.getClass()) == MessageRarity.MAX_RARITY) {
+      onCoveragePoint(host, message.getClass().getName());
     }
   }
 
@@ -70,14 +70,15 @@ final class TargetedFaults {
    * Called when a node reaches a coverage point. The rarer the point, the more likely it triggers
    * faults.
    */
-  void reached(SimulatedHost host, String point) {
-    double share = host.world().rate(SimulatorFault.TARGETED_FAULTS);
-    if (share == 0) {
+  void onCoveragePoint(SimulatedHost host, String point) {
+    double rate = host.faultRates().rate(SimulatorFault.TARGETED_FAULTS);
+    if (rate == 0) {
       return;
     }
-    int times = known.merge(point, 1, Integer::sum);
-    if (scheduler.nowNanos() >= restEndNanos && random.nextDouble() * Math.sqrt(times) < share) {
-      hit(victim(host));
+    int hitCount = hitCounts.merge(point, 1, Integer::sum);
+    if (scheduler.nowNanos() >= cooldownEndNanos
+        && random.nextDouble() * Math.sqrt(hitCount) < rate) {
+      injectFaults(chooseTarget(host));
     }
   }
 
@@ -85,55 +86,63 @@ final class TargetedFaults {
    * Pauses a random node, starting at about the time when a request sent now is being processed.
    * Does nothing while another targeted fault is in progress.
    */
-  void hitAny() {
-    if (scheduler.nowNanos() < restEndNanos) {
+  void pauseRandomNode() {
+    if (scheduler.nowNanos() < cooldownEndNanos) {
       return;
     }
     List<SimulatedHost> hosts = cluster.hosts();
     SimulatedHost host = hosts.get(random.nextInt(hosts.size()));
-    long beginNanos = random.nextLong(2 * host.world().hopNanos() + host.world().syncNanos());
-    ahead.clear();
-    after(beginNanos, () -> host.holdBack(true));
-    after(beginNanos + random.nextLong(2 * LONGEST_TIMEOUTS * electionNanos), () -> release(host));
+    long beginNanos =
+        random.nextLong(2 * host.faultRates().maxLatencyNanos() + host.faultRates().maxSyncNanos());
+    timers.clear();
+    after(beginNanos, () -> host.setSuspended(true));
+    after(
+        beginNanos + random.nextLong(2 * MAX_FAULT_TIMEOUTS * electionTimeoutNanos),
+        () -> resume(host));
   }
 
-  private SimulatedHost victim(SimulatedHost host) {
+  private SimulatedHost chooseTarget(SimulatedHost host) {
     List<SimulatedHost> hosts = cluster.hosts();
     return switch (random.nextInt(3)) {
       case 0 -> host;
-      case 1 -> hosts.stream().filter(SimulatedHost::leads).findFirst().orElse(host);
+      case 1 -> hosts.stream().filter(SimulatedHost::claimsLeadership).findFirst().orElse(host);
       default -> hosts.get(random.nextInt(hosts.size()));
     };
   }
 
-  private void hit(SimulatedHost host) {
-    ahead.clear();
-    if (host.leads() && random.nextBoolean()) {
-      Runnable cut = () -> cluster.isolate(host, true, true);
-      if (sleeps) {
+  private void injectFaults(SimulatedHost host) {
+    timers.clear();
+    if (host.claimsLeadership() && random.nextBoolean()) {
+      Runnable partition = () -> cluster.isolate(host, true, true);
+      if (pauseNextLeader) {
         // On resuming, it receives the replies to its last messages, but nothing newer.
-        host.holdBack(true);
-        after(random.nextLong(electionNanos / SHORT_DELAYS_PER_TIMEOUT), cut);
+        host.setSuspended(true);
+        after(random.nextLong(electionTimeoutNanos / SHORT_DELAYS_PER_TIMEOUT), partition);
       } else {
-        cut.run();
+        partition.run();
       }
-      relieve(host, sleeps, scheduler.nowNanos() + LONGEST_TIMEOUTS * electionNanos);
-      sleeps = !sleeps;
+      healAfterNewLeader(
+          host, pauseNextLeader, scheduler.nowNanos() + MAX_FAULT_TIMEOUTS * electionTimeoutNanos);
+      pauseNextLeader = !pauseNextLeader;
       return;
     }
-    boolean cut = random.nextBoolean();
-    long joinedNanos = 0;
-    if (cut) {
-      boolean mute = random.nextInt(ONLY_DEAF_ONE_IN) > 0;
-      boolean deaf = !mute || random.nextBoolean();
-      joinedNanos = between(begin(0), () -> cluster.isolate(host, mute, deaf), cluster::joinAll);
+    boolean partition = random.nextBoolean();
+    long healNanos = 0;
+    if (partition) {
+      boolean dropsOutgoing = random.nextInt(INCOMING_ONLY_ONE_IN) > 0;
+      boolean dropsIncoming = !dropsOutgoing || random.nextBoolean();
+      healNanos =
+          scheduleFault(
+              chooseStartDelay(0),
+              () -> cluster.isolate(host, dropsOutgoing, dropsIncoming),
+              cluster::endIsolation);
     }
-    if (!cut || random.nextBoolean()) {
-      between(begin(joinedNanos), () -> host.holdBack(true), () -> release(host));
+    if (!partition || random.nextBoolean()) {
+      scheduleFault(chooseStartDelay(healNanos), () -> host.setSuspended(true), () -> resume(host));
     }
-    if (random.nextInt(POWER_ONE_IN) == 0) {
+    if (random.nextInt(POWER_LOSS_ONE_IN) == 0) {
       after(
-          begin(joinedNanos),
+          chooseStartDelay(healNanos),
           () -> {
             if (host.condition() == NodeCondition.RUNNING) {
               host.powerCycle();
@@ -146,11 +155,11 @@ final class TargetedFaults {
    * Chooses the delay before a fault begins, which may be zero. After a partition, half of the
    * faults wait until it has healed and the node has sent a few messages.
    */
-  private long begin(long joinedNanos) {
-    if (joinedNanos > 0 && random.nextBoolean()) {
-      return joinedNanos + random.nextLong(electionNanos / SHORT_DELAYS_PER_TIMEOUT);
+  private long chooseStartDelay(long healNanos) {
+    if (healNanos > 0 && random.nextBoolean()) {
+      return healNanos + random.nextLong(electionTimeoutNanos / SHORT_DELAYS_PER_TIMEOUT);
     }
-    return random.nextBoolean() ? 0 : random.nextLong(electionNanos);
+    return random.nextBoolean() ? 0 : random.nextLong(electionTimeoutNanos);
   }
 
   /**
@@ -158,21 +167,25 @@ final class TargetedFaults {
    * leader is also paused, it first resumes while still isolated, and may believe that it still
    * leads.
    */
-  private void relieve(SimulatedHost first, boolean asleep, long deadlineNanos) {
-    Optional<SimulatedHost> next =
-        cluster.hosts().stream().filter(host -> host != first && host.leads()).findFirst();
-    if (next.isEmpty() && scheduler.nowNanos() < deadlineNanos) {
-      after(electionNanos / SHORT_DELAYS_PER_TIMEOUT, () -> relieve(first, asleep, deadlineNanos));
+  private void healAfterNewLeader(SimulatedHost oldLeader, boolean isPaused, long deadlineNanos) {
+    Optional<SimulatedHost> newLeader =
+        cluster.hosts().stream()
+            .filter(host -> host != oldLeader && host.claimsLeadership())
+            .findFirst();
+    if (newLeader.isEmpty() && scheduler.nowNanos() < deadlineNanos) {
+      after(
+          electionTimeoutNanos / SHORT_DELAYS_PER_TIMEOUT,
+          () -> healAfterNewLeader(oldLeader, isPaused, deadlineNanos));
       return;
     }
     after(
-        random.nextLong(electionNanos),
+        random.nextLong(electionTimeoutNanos),
         () -> {
-          if (asleep) {
-            release(first);
-            after(random.nextLong(electionNanos), () -> join(next));
+          if (isPaused) {
+            resume(oldLeader);
+            after(random.nextLong(electionTimeoutNanos), () -> healAndPauseLeader(newLeader));
           } else {
-            join(next);
+            healAndPauseLeader(newLeader);
           }
         });
   }
@@ -181,41 +194,43 @@ final class TargetedFaults {
    * Heals the partition and pauses the new leader at the same time, so that the other nodes must
    * decide whose log is correct.
    */
-  private void join(Optional<SimulatedHost> next) {
-    cluster.joinAll();
-    next.ifPresent(leader -> {
-      leader.holdBack(true);
+  private void healAndPauseLeader(Optional<SimulatedHost> newLeader) {
+    cluster.endIsolation();
+    newLeader.ifPresent(leader -> {
+      leader.setSuspended(true);
       after(
-          electionNanos + random.nextLong(LONGEST_TIMEOUTS * electionNanos), () -> release(leader));
+          electionTimeoutNanos + random.nextLong(MAX_FAULT_TIMEOUTS * electionTimeoutNanos),
+          () -> resume(leader));
     });
   }
 
-  private void release(SimulatedHost host) {
-    cluster.goesOn(host);
-    host.holdBack(false);
+  private void resume(SimulatedHost host) {
+    cluster.beforeResume(host);
+    host.setSuspended(false);
   }
 
   /**
    * Schedules a fault with a random duration that is biased towards short ones. Returns the delay
    * until it ends.
    */
-  private long between(long beginNanos, Runnable begin, Runnable end) {
-    long mostNanos = 1 + random.nextLong(LONGEST_TIMEOUTS * electionNanos);
-    long endNanos = beginNanos + 1 + random.nextLong(mostNanos);
+  private long scheduleFault(long beginNanos, Runnable begin, Runnable end) {
+    long maxNanos = 1 + random.nextLong(MAX_FAULT_TIMEOUTS * electionTimeoutNanos);
+    long endNanos = beginNanos + 1 + random.nextLong(maxNanos);
     after(beginNanos, begin);
     after(endNanos, end);
     return endNanos;
   }
 
   private void after(long nanos, Runnable task) {
-    ahead.add(scheduler.after(nanos, task));
-    restEndNanos = Math.max(restEndNanos, scheduler.nowNanos() + nanos + 2 * electionNanos);
+    timers.add(scheduler.after(nanos, task));
+    cooldownEndNanos =
+        Math.max(cooldownEndNanos, scheduler.nowNanos() + nanos + 2 * electionTimeoutNanos);
   }
 
   /** Cancels and heals all targeted faults. */
-  void end() {
-    ahead.forEach(Scheduler.Timer::cancel);
-    cluster.joinAll();
-    cluster.hosts().forEach(host -> host.holdBack(false));
+  void stop() {
+    timers.forEach(Scheduler.Timer::cancel);
+    cluster.endIsolation();
+    cluster.hosts().forEach(host -> host.setSuspended(false));
   }
 }

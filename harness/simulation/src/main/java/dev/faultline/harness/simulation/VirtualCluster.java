@@ -99,7 +99,7 @@ public abstract class VirtualCluster implements ManagedCluster {
   public abstract void stopMachineFaults();
 
   /** Returns the work that the cluster has done so far. */
-  public abstract ClusterEffort effort();
+  public abstract ClusterWorkStats workStats();
 
   /**
    * Returns a runner for test commands, which run in the cluster's virtual time and reach its nodes
@@ -169,7 +169,7 @@ public abstract class VirtualCluster implements ManagedCluster {
   }
 
   /** Returns how often the nodes have reached each coverage point. */
-  public SortedMap<String, Long> moments() {
+  public SortedMap<String, Long> coverageCounts() {
     return new TreeMap<>();
   }
 
@@ -177,7 +177,7 @@ public abstract class VirtualCluster implements ManagedCluster {
    * Returns the time at which each pair of coverage points first occurred in close succession,
    * keyed by both names.
    */
-  public SortedMap<String, Long> combinations() {
+  public SortedMap<String, Long> coveragePairs() {
     return new TreeMap<>();
   }
 
@@ -198,15 +198,15 @@ public abstract class VirtualCluster implements ManagedCluster {
    * node's data may be in a state that no real crash produces. All later actions therefore fail
    * too, so that no node restarts with such data.
    *
-   * @param what describes the action, such as "kill n1"
+   * @param description describes the action, such as "kill n1"
    */
-  protected final CompletionStage<Void> perform(String what, Action action) {
+  protected final CompletionStage<Void> perform(String description, Action action) {
     if (failure == null) {
       try {
         action.run();
         return CompletableFuture.completedFuture(null);
       } catch (IOException | RuntimeException e) {
-        String message = "the simulator failed to " + what + ": " + e;
+        String message = "the simulator failed to " + description + ": " + e;
         failure = new IOException(message, e);
         events.lost(message);
       }
@@ -246,12 +246,12 @@ public abstract class VirtualCluster implements ManagedCluster {
   }
 
   @Override
-  public final CompletionStage<Void> unplug(String name) {
+  public final CompletionStage<Void> disconnect(String name) {
     return perform("disconnect " + name, () -> node(name).unplug(true));
   }
 
   @Override
-  public final CompletionStage<Void> plugIn(String name) {
+  public final CompletionStage<Void> reconnect(String name) {
     return perform("reconnect " + name, () -> node(name).unplug(false));
   }
 
@@ -272,13 +272,13 @@ public abstract class VirtualCluster implements ManagedCluster {
   }
 
   @Override
-  public final CompletionStage<DiskState> tryDisk(String name) {
+  public final CompletionStage<DiskState> probeDisk(String name) {
     return CompletableFuture.completedFuture(node(name).disk());
   }
 
   @Override
   public final CompletionStage<Long> shapeLinks(Map<Link, LinkState> states) {
-    network.shape(states);
+    network.setLinkStates(states);
     return CompletableFuture.completedFuture(0L);
   }
 
@@ -298,8 +298,8 @@ public abstract class VirtualCluster implements ManagedCluster {
   }
 
   @Override
-  public final Optional<CallInjector> calls() {
-    return Optional.of(network.calls());
+  public final Optional<CallInjector> callInjector() {
+    return Optional.of(network.callInjector());
   }
 
   private boolean isReachable(String name) {

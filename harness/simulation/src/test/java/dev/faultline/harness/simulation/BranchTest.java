@@ -31,7 +31,7 @@ class BranchTest {
 
   private static List<List<Number>> course(List<Branch> branches) {
     VirtualScheduler scheduler = new VirtualScheduler();
-    RandomGenerator random = Branch.along(scheduler, FIRST.random(), branches);
+    RandomGenerator random = Branch.reseedingRandom(scheduler, FIRST.random(), branches);
     List<List<Number>> drawn = new ArrayList<>();
     for (int second = 0; second < 6; second++) {
       drawn.add(draw(random));

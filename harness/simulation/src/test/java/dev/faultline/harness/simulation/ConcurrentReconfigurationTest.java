@@ -49,7 +49,7 @@ class ConcurrentReconfigurationTest {
     }
     assertThat(spokenTo)
         .as("members that never start")
-        .containsAnyElementsOf(SimulatedSystem.STRANGERS);
+        .containsAnyElementsOf(SimulatedSystem.PHANTOM_MEMBERS);
     assertWholeOnceHealed(cluster);
   }
 

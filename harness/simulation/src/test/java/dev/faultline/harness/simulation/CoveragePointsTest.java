@@ -13,39 +13,39 @@ class CoveragePointsTest {
 
   @Test
   void countsEachMoment() {
-    moments.reached("a", 0);
-    moments.reached("b", 0);
-    moments.reached("a", SECOND);
+    moments.recordHit("a", 0);
+    moments.recordHit("b", 0);
+    moments.recordHit("a", SECOND);
     assertThat(moments.counts()).isEqualTo(Map.of("a", 2L, "b", 1L));
   }
 
   @Test
   void oneThatFollowsAnotherWithinASecondIsACombination() {
-    moments.reached("a", 0);
-    moments.reached("b", SECOND + 1);
-    assertThat(moments.combinations()).isEmpty();
-    moments.reached("c", 2 * SECOND);
-    moments.reached("b", 2 * SECOND + 5);
-    assertThat(moments.combinations())
+    moments.recordHit("a", 0);
+    moments.recordHit("b", SECOND + 1);
+    assertThat(moments.pairFirstSeenNanos()).isEmpty();
+    moments.recordHit("c", 2 * SECOND);
+    moments.recordHit("b", 2 * SECOND + 5);
+    assertThat(moments.pairFirstSeenNanos())
         .isEqualTo(Map.of("b, then c", 2 * SECOND, "c, then b", 2 * SECOND + 5));
   }
 
   @Test
   void recordsWhenACombinationFirstOccurred() {
-    moments.reached("a", 0);
-    moments.reached("b", 3);
-    moments.reached("a", 10 * SECOND);
-    moments.reached("b", 10 * SECOND);
-    assertThat(moments.combinations()).isEqualTo(Map.of("a, then b", 3L));
+    moments.recordHit("a", 0);
+    moments.recordHit("b", 3);
+    moments.recordHit("a", 10 * SECOND);
+    moments.recordHit("b", 10 * SECOND);
+    assertThat(moments.pairFirstSeenNanos()).isEqualTo(Map.of("a, then b", 3L));
   }
 
   @Test
   void aHundredKindsStayDistinct() {
     for (int kind = 0; kind < 100; kind++) {
-      moments.reached("m" + kind, kind);
+      moments.recordHit("m" + kind, kind);
     }
-    moments.reached("m99", SECOND / 2);
-    assertThat(moments.combinations())
+    moments.recordHit("m99", SECOND / 2);
+    assertThat(moments.pairFirstSeenNanos())
         .hasSize(100 * 99 / 2 + 1)
         .containsEntry("m98, then m99", 99L)
         .containsEntry("m99, then m99", SECOND / 2);

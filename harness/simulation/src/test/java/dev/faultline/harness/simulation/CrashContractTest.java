@@ -179,20 +179,20 @@ class CrashContractTest {
       try (LogFile file = directory.open(name)) {
         file.sync();
       }
-      directory.reachPlatter();
+      directory.completeSyncs();
     }
 
     @Override
     public void syncDirectory() {
       directory.sync();
-      directory.reachPlatter();
+      directory.completeSyncs();
     }
 
     @Override
     public Map<String, String> losePower(RandomGenerator random) throws IOException {
       directory.crash(random);
       Map<String, String> files = new TreeMap<>();
-      for (String name : directory.names()) {
+      for (String name : directory.fileNames()) {
         try (LogFile file = directory.open(name)) {
           ByteBuffer bytes = ByteBuffer.allocate((int) file.sizeBytes());
           file.read(bytes, 0);

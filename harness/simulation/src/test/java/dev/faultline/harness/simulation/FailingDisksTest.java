@@ -41,7 +41,7 @@ class FailingDisksTest {
 
   private final VirtualScheduler scheduler = new VirtualScheduler();
   private final List<NodeExit> exits = new ArrayList<>();
-  private final List<NodeEvent.Began> lives = new ArrayList<>();
+  private final List<NodeEvent.Started> lives = new ArrayList<>();
 
   @Test
   void aServerThatStopsAsItShouldBreaksNoPromiseAndComesBack() {
@@ -136,7 +136,7 @@ class FailingDisksTest {
           public void lost(String why) {}
         },
         event -> {
-          if (event instanceof NodeEvent.Began began) {
+          if (event instanceof NodeEvent.Started began) {
             lives.add(began);
           }
         });

@@ -4,27 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.harness.system.InvariantViolationException;
-import dev.faultline.harness.system.Promise;
+import dev.faultline.harness.system.SafetyInvariant;
 import org.junit.jupiter.api.Test;
 
 class InvariantsTest {
 
-  private static final Promise ONE_LEADER = Promise.of("a term has one leader");
+  private static final SafetyInvariant ONE_LEADER = SafetyInvariant.of("a term has one leader");
 
   private final Invariants promises = new Invariants();
 
   @Test
   void theSameFactMayBeReportedAgain() {
-    assertThat(promises.hold(ONE_LEADER, 3, "n1")).isEqualTo(1);
-    assertThat(promises.hold(ONE_LEADER, 3, "n1")).isZero();
-    assertThat(promises.hold(ONE_LEADER, 4, "n2")).isEqualTo(2);
+    assertThat(promises.assertAgreement(ONE_LEADER, 3, "n1")).isEqualTo(1);
+    assertThat(promises.assertAgreement(ONE_LEADER, 3, "n1")).isZero();
+    assertThat(promises.assertAgreement(ONE_LEADER, 4, "n2")).isEqualTo(2);
   }
 
   @Test
   void aConflictingFactViolatesTheInvariant() {
-    promises.hold(ONE_LEADER, 3, "n1");
-    promises.hold(Promise.of("a node votes once"), 3, "n2");
-    assertThatThrownBy(() -> promises.hold(ONE_LEADER, 3, "n2"))
+    promises.assertAgreement(ONE_LEADER, 3, "n1");
+    promises.assertAgreement(SafetyInvariant.of("a node votes once"), 3, "n2");
+    assertThatThrownBy(() -> promises.assertAgreement(ONE_LEADER, 3, "n2"))
         .isInstanceOf(InvariantViolationException.class)
         .hasMessage("a term has one leader, but for 3 there are n1 and n2");
   }

@@ -122,12 +122,12 @@ class QuorumLivenessCheckTest {
 
         @Override
         public NodeStatus status() {
-          long committed = commitsPerSecond * machine.worldNanos() / 1_000_000_000;
+          long committed = commitsPerSecond * machine.trueTimeNanos() / 1_000_000_000;
           return new NodeStatus(machine.node(), null, 1, committed, committed);
         }
 
         @Override
-        public String standing() {
+        public String describeState() {
           return "waits for n1 to speak";
         }
       };

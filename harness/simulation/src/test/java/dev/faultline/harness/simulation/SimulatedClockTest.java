@@ -15,8 +15,8 @@ class SimulatedClockTest {
   void theEndOfTimeIsBehindEveryRun() {
     Random random = new Random(1);
     for (int i = 0; i < 1_000; i++) {
-      SimulatedClock clock = new SimulatedClock(SimulatorFaultRates.draw(random), random);
-      assertThat(clock.whenItShows(Long.MAX_VALUE)).isGreaterThan(LONGEST_RUN_NANOS);
+      SimulatedClock clock = new SimulatedClock(SimulatorFaultRates.generate(random), random);
+      assertThat(clock.whenMonotonicReaches(Long.MAX_VALUE)).isGreaterThan(LONGEST_RUN_NANOS);
     }
   }
 
@@ -38,7 +38,7 @@ class SimulatedClockTest {
         first++;
       }
 
-      long deadline = clock.whenWallShows(wall, now);
+      long deadline = clock.whenWallReaches(wall, now);
 
       assertThat(clock.wallAt(deadline)).as("%s", fault).isGreaterThanOrEqualTo(wall);
       assertThat(deadline).as("%s", fault).isEqualTo(first);

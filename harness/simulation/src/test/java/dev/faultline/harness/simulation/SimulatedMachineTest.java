@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.loop.WatchedLoop;
+import dev.faultline.harness.loop.WatchdogLoop;
 import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SimulatedConnection;
@@ -118,7 +118,7 @@ class SimulatedMachineTest {
     machine("n1").send("n2", "loop", 1);
     machine("n1").at(A_WHILE.toNanos(), () -> machine("n2").send("n1", "of the dead", 1));
     machine("n1").at(A_WHILE.toNanos(), () -> machine("n1").send("n1", "go on", 1));
-    new WatchedLoop(scheduler, Duration.ofMillis(100), cluster::failHungNode)
+    new WatchdogLoop(scheduler, Duration.ofMillis(100), cluster::failHungNode)
         .runUntil(() -> !heard.isEmpty());
     tested.countDown();
     looping.get().join();
@@ -144,7 +144,7 @@ class SimulatedMachineTest {
     SimulatedCluster cluster = start((unused, unused2) -> {});
     List<Long> shown = new ArrayList<>();
     for (double rate : new double[] {2, 0.5, 1}) {
-      cluster.setClock("n1", ClockState.going(rate));
+      cluster.setClock("n1", ClockState.runningAt(rate));
       shown.add(machine("n1").nowNanos());
       scheduler.runFor(A_WHILE);
     }
@@ -161,7 +161,7 @@ class SimulatedMachineTest {
     long dueNanos = machine("n1").nowNanos() + A_WHILE.toNanos();
     List<Long> rung = new ArrayList<>();
     machine("n1").at(dueNanos, () -> rung.add(machine("n1").nowNanos()));
-    cluster.setClock("n1", ClockState.going(0.5));
+    cluster.setClock("n1", ClockState.runningAt(0.5));
     scheduler.runFor(A_WHILE);
     assertThat(rung).isEmpty();
     scheduler.runFor(A_WHILE);
@@ -176,7 +176,7 @@ class SimulatedMachineTest {
     assertThat(machine("n1").nowNanos()).isEqualTo(before);
     assertThat(machine("n1").wallNanos() - machine("n2").wallNanos())
         .isEqualTo(-Duration.ofDays(1).toNanos());
-    cluster.setClock("n1", ClockState.RIGHT);
+    cluster.setClock("n1", ClockState.NORMAL);
     assertThat(machine("n1").wallNanos()).isEqualTo(machine("n2").wallNanos());
   }
 

@@ -32,11 +32,7 @@ class SimulatedNetworkTest {
     VirtualScheduler scheduler = new VirtualScheduler();
     var world =
         new SimulatorFaultRates(
-            1_000_000,
-            LATE.longestDelayNanos(),
-            1,
-            Map.of(SimulatorFault.DUPLICATION, 0.5),
-            Set.of());
+            1_000_000, LATE.maxDelayNanos(), 1, Map.of(SimulatorFault.DUPLICATION, 0.5), Set.of());
     SimulatedNetwork network = new SimulatedNetwork(scheduler, new SplittableRandom(1), world);
     List<long[]> arrivals = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
@@ -63,13 +59,13 @@ class SimulatedNetworkTest {
         new SimulatedNetwork(new VirtualScheduler(), new SplittableRandom(1), LATE);
     long[] ways =
         LongStream.range(0, 10_000)
-            .map(unused -> network.pieceNanos(new Link("n1", "n2"), 100).orElseThrow())
+            .map(unused -> network.segmentLatencyNanos(new Link("n1", "n2"), 100).orElseThrow())
             .toArray();
 
-    long heldUp = LongStream.of(ways).filter(way -> way > LATE.hopNanos()).count();
+    long heldUp = LongStream.of(ways).filter(way -> way > LATE.maxLatencyNanos()).count();
     assertThat(heldUp).isBetween(200L, 600L);
     assertThat(LongStream.of(ways).max().orElseThrow())
-        .isLessThanOrEqualTo(LATE.hopNanos() + Duration.ofMillis(400).toNanos());
+        .isLessThanOrEqualTo(LATE.maxLatencyNanos() + Duration.ofMillis(400).toNanos());
   }
 
   /** Where a stream stalls until a piece is sent again. */
@@ -79,10 +75,11 @@ class SimulatedNetworkTest {
         new SimulatedNetwork(
             new VirtualScheduler(), new SplittableRandom(1), SimulatorFaultRates.CALM);
     Link lossy = new Link("n1", "n2");
-    network.shape(Map.of(lossy, LinkState.lossy(0.3, Duration.ofMillis(200), Duration.ZERO)));
+    network.setLinkStates(
+        Map.of(lossy, LinkState.lossy(0.3, Duration.ofMillis(200), Duration.ZERO)));
 
-    assertThat(IntStream.range(0, 10_000).filter(unused -> network.loses(lossy)).count())
+    assertThat(IntStream.range(0, 10_000).filter(unused -> network.shouldDrop(lossy)).count())
         .isBetween(2_500L, 3_500L);
-    assertThat(network.loses(new Link("n2", "n1"))).isFalse();
+    assertThat(network.shouldDrop(new Link("n2", "n1"))).isFalse();
   }
 }

@@ -39,7 +39,7 @@ class SimulatorFaultRatesTest {
   void eachFaultIsEnabledForHalfOfTheSeeds() {
     RandomGenerator random = new SplittableRandom(1);
     List<SimulatorFaultRates> worlds =
-        Stream.generate(() -> SimulatorFaultRates.draw(random)).limit(1_000).toList();
+        Stream.generate(() -> SimulatorFaultRates.generate(random)).limit(1_000).toList();
     for (SimulatorFault fault : SimulatorFault.values()) {
       long count = worlds.stream().filter(world -> world.rate(fault) > 0).count();
       if (SimulatorFault.OPT_IN.contains(fault)) {
@@ -61,9 +61,9 @@ class SimulatorFaultRatesTest {
   void messageFaultsAreTargetedForHalfOfTheSeeds() {
     RandomGenerator random = new SplittableRandom(1);
     List<SimulatorFaultRates> worlds =
-        Stream.generate(() -> SimulatorFaultRates.draw(random)).limit(1_000).toList();
+        Stream.generate(() -> SimulatorFaultRates.generate(random)).limit(1_000).toList();
     for (SimulatorFault fault : SimulatorFault.MESSAGE_FAULTS) {
-      assertThat(worlds.stream().filter(world -> world.aimed().contains(fault)).count())
+      assertThat(worlds.stream().filter(world -> world.rarityWeighted().contains(fault)).count())
           .isBetween(400L, 600L);
     }
   }

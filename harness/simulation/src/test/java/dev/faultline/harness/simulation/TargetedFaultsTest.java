@@ -64,7 +64,7 @@ class TargetedFaultsTest {
 
   /** Nothing but kills is asked for: that a leader stood still is the ambush's doing. */
   private static void restartNodes(SimulatedCluster cluster, VirtualScheduler scheduler) {
-    for (int i = 0; i < 200 && !cluster.moments().containsKey(REPLACED); i++) {
+    for (int i = 0; i < 200 && !cluster.coverageCounts().containsKey(REPLACED); i++) {
       String node = NODES.get(i % NODES.size());
       cluster.kill(node);
       scheduler.runFor(Duration.ofMillis(500));
@@ -77,14 +77,14 @@ class TargetedFaultsTest {
   void aRestartMayPauseTheLeader() {
     SimulatedCluster cluster = cluster(1);
     restartNodes(cluster, scheduler);
-    assertThat(cluster.moments()).containsKey(REPLACED);
+    assertThat(cluster.coverageCounts()).containsKey(REPLACED);
   }
 
   @Test
   void nothingHappensIfTheFaultIsDisabled() {
     SimulatedCluster cluster = cluster(0);
     restartNodes(cluster, scheduler);
-    assertThat(cluster.moments()).doesNotContainKey(REPLACED);
+    assertThat(cluster.coverageCounts()).doesNotContainKey(REPLACED);
   }
 
   @Test
@@ -100,7 +100,8 @@ class TargetedFaultsTest {
   void coupsDeposeLeadersUntilFaultsEnd() {
     SimulatedCluster cluster = cluster(SimulatorFault.LEADER_CHURN, 1);
     scheduler.runFor(Duration.ofMinutes(3));
-    assertThat(cluster.moments()).containsKey("a leader made way because no majority answered");
+    assertThat(cluster.coverageCounts())
+        .containsKey("a leader made way because no majority answered");
     assertThat(term(cluster)).isGreaterThan(20);
     cluster.stopMachineFaults();
     scheduler.runFor(Duration.ofSeconds(30));

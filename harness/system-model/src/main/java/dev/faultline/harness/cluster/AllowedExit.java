@@ -19,7 +19,7 @@ public enum AllowedExit {
     if (faults.isEmpty()) {
       return NONE;
     }
-    return faults.stream().allMatch(StandardFault.MEMBER.word()::equals) ? ORDERLY : ANY;
+    return faults.stream().allMatch(StandardFault.MEMBER.label()::equals) ? ORDERLY : ANY;
   }
 
   public boolean includes(int exitCode) {

@@ -170,7 +170,7 @@ public record CapabilityTable(
       case ETCD_SERVER -> system instanceof EtcdServer;
       case PROXIES -> links == LinkBackend.PROXIES;
       case PACKET_FILTER -> links == LinkBackend.PACKETS;
-      case FUSE -> FailingDisks.missing(platform.kind()).isEmpty();
+      case FUSE -> DiskFaultSupport.missingPrerequisite(platform.kind()).isEmpty();
       case DATA_DIRECTORY ->
           system
               .image(SystemOptions.STANDARD)

@@ -9,7 +9,7 @@ import java.util.List;
 public interface ClusterEvents {
 
   /** Reports a progress message for the user about a step that may take a while. */
-  default void progress(String what) {}
+  default void progress(String message) {}
 
   /** Reports that a node exited unexpectedly. */
   void exited(NodeExit exit);
@@ -23,15 +23,15 @@ public interface ClusterEvents {
   /**
    * Reports that the seed may not reproduce this simulated run.
    *
-   * @param why a description for the user, which names the node
+   * @param reason a description for the user, which names the node
    */
-  default void mayNotReproduce(String why) {}
+  default void mayNotReproduce(String reason) {}
 
   /**
    * Reports that the cluster's infrastructure, such as the container engine, has failed. Later
    * observations say nothing about the system under test.
    *
-   * @param why a description for the user
+   * @param reason a description for the user
    */
-  void lost(String why);
+  void lost(String reason);
 }

@@ -11,13 +11,13 @@ import java.util.Map;
  * @param clients each node's client address, as seen from the harness
  * @param metrics each node's metrics address, as seen from the harness, if the system serves
  *     metrics
- * @param endWithin the total time allowed for the graceful shutdown of all nodes
- * @param rest removes everything that remains of the cluster, including nodes that did not stop.
+ * @param shutdownTimeout the total time allowed for the graceful shutdown of all nodes
+ * @param cleanup removes everything that remains of the cluster, including nodes that did not stop.
  *     Closing it blocks, and is retried after a failure. Leftovers stay in the ledger, so that the
  *     next run removes them
  */
 public record ClusterInfrastructure(
     Map<String, InetSocketAddress> clients,
     Map<String, InetSocketAddress> metrics,
-    Duration endWithin,
-    Closeable rest) {}
+    Duration shutdownTimeout,
+    Closeable cleanup) {}

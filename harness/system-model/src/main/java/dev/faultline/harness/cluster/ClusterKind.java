@@ -17,7 +17,7 @@ public enum ClusterKind {
   SIMULATED;
 
   /** Returns the lowercase name that users write for this kind. */
-  public String word() {
+  public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
 

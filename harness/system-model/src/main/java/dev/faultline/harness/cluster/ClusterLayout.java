@@ -133,18 +133,18 @@ public record ClusterLayout(
   public record NodeCertificates(RunCertificates certificates, Path directory) {
 
     /** Returns the directory with the TLS files of {@code node}. */
-    public Path of(String node) {
+    public Path directoryOf(String node) {
       return directory.resolve(node);
     }
 
     /**
      * Writes the TLS files of {@code node}, and returns its addresses with their paths added.
      *
-     * @param seenAt the directory of the files as the node sees it
+     * @param directoryOnNode the directory of the files as the node sees it
      */
-    public NodeAddresses handTo(NodeAddresses node, String seenAt) throws IOException {
-      certificates.writeNode(of(node.node()), node);
-      return node.withTls(TlsFiles.in(seenAt));
+    public NodeAddresses issueTo(NodeAddresses node, String directoryOnNode) throws IOException {
+      certificates.writeNode(directoryOf(node.node()), node);
+      return node.withTls(TlsFiles.in(directoryOnNode));
     }
   }
 }

@@ -16,20 +16,20 @@ import java.util.concurrent.CompletionStage;
 public interface ClusterLinks extends AutoCloseable {
 
   /** Returns the address at which {@code node} must connect to each node, including itself. */
-  Map<String, InetSocketAddress> dialledBy(String node);
+  Map<String, InetSocketAddress> peerAddressesFor(String node);
 
   /**
    * Returns the address at which {@code node} must connect to the client port of each node.
    *
    * @param direct the addresses without proxies
    */
-  default Map<String, InetSocketAddress> clientsSeenBy(
+  default Map<String, InetSocketAddress> clientAddressesFor(
       String node, Map<String, InetSocketAddress> direct) {
     return direct;
   }
 
   /** Returns the SOCKS5 proxy of {@code node}, if the system needs one. */
-  default Optional<InetSocketAddress> socksOf(String node) {
+  default Optional<InetSocketAddress> socksProxyOf(String node) {
     return Optional.empty();
   }
 

@@ -33,7 +33,7 @@ public interface ClusterNode {
   }
 
   /** Returns this node's dependencies at cluster startup: the required milestone, by node name. */
-  default Map<String, Milestone> startsAfter() {
+  default Map<String, Milestone> startDependencies() {
     return Map.of();
   }
 
@@ -112,7 +112,7 @@ public interface ClusterNode {
   }
 
   /** Sets how the node is allowed to exit on its own. Any other exit is reported as unexpected. */
-  void mayEnd(AllowedExit exits) throws IOException;
+  void setAllowedExit(AllowedExit exits) throws IOException;
 
   /** Kills the node and erases its data. */
   default void erase() throws IOException {
@@ -138,7 +138,7 @@ public interface ClusterNode {
   /**
    * Probes the node's disk with a write and returns the observed state, if it supports disk faults.
    */
-  default DiskState tryDisk() throws IOException {
+  default DiskState probeDisk() throws IOException {
     throw new UnsupportedOperationException("the disk of this node cannot be made to fail");
   }
 
@@ -166,5 +166,5 @@ public interface ClusterNode {
   }
 
   /** Stops the node permanently, gracefully if possible, and waits until it has exited. */
-  void end() throws IOException;
+  void shutDown() throws IOException;
 }

@@ -26,7 +26,7 @@ public record DirectLinks(SystemUnderTest system, Map<String, InetSocketAddress>
   }
 
   @Override
-  public Map<String, InetSocketAddress> dialledBy(String node) {
+  public Map<String, InetSocketAddress> peerAddressesFor(String node) {
     return new LinkedHashMap<>(peers);
   }
 

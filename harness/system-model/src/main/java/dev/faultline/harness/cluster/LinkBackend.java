@@ -20,7 +20,7 @@ public enum LinkBackend {
   SIMULATED;
 
   /** Returns the lowercase name that users write for this backend. */
-  public String word() {
+  public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
 }

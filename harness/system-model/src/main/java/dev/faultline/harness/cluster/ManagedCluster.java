@@ -31,7 +31,7 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
   Map<String, ClientEndpoint> clientEndpoints();
 
   /** Returns the endpoints of the nodes that the workload talks to. */
-  default Map<String, ClientEndpoint> endpointsForClients() {
+  default Map<String, ClientEndpoint> workloadEndpoints() {
     return Maps.filterKeys(clientEndpoints(), roles().clientNodes()::contains);
   }
 
@@ -66,7 +66,7 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
    * Returns the current view of {@code node} for a custom fault. Completes exceptionally if custom
    * faults cannot reach it.
    */
-  default CompletionStage<FaultedNode> faulted(String node) {
+  default CompletionStage<FaultedNode> faultTarget(String node) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException(node + " cannot be reached from outside the cluster"));
   }
@@ -75,7 +75,7 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
    * Sets whether {@code fault} allows {@code node} to exit on its own. An exit is reported as
    * unexpected unless at least one fault allows it.
    */
-  default CompletionStage<Void> mayEnd(String node, String fault, boolean may) {
+  default CompletionStage<Void> setExitAllowed(String node, String fault, boolean allowed) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException("no fault may end " + node));
   }
@@ -85,10 +85,10 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
    * java.util.concurrent.TimeoutException} if it had to be killed after {@code timeout}.
    */
   default CompletionStage<ExternalCommand.Result> run(
-      List<String> words, Path directory, Duration timeout) {
-    return carryOut(() -> {
+      List<String> arguments, Path directory, Duration timeout) {
+    return runBlocking(() -> {
       try {
-        return new ExternalCommand(words, timeout).directory(directory).run();
+        return new ExternalCommand(arguments, timeout).directory(directory).run();
       } catch (ExternalCommand.TimedOutException e) {
         throw new TimeoutException(e.output());
       }
@@ -96,13 +96,13 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
   }
 
   /** Runs a task that may block, in an environment from which it can reach the nodes. */
-  default <T> CompletionStage<T> carryOut(Callable<T> task) {
+  default <T> CompletionStage<T> runBlocking(Callable<T> task) {
     return BlockingProbe.ask(task);
   }
 
   /** Performs a maintenance operation on {@code node}, and fails as the operation does. */
   default CompletionStage<?> maintain(Maintenance operation, FaultedNode node) {
-    return carryOut(() -> {
+    return runBlocking(() -> {
       operation.begin(node);
       return true;
     });

@@ -35,7 +35,7 @@ public final class MemberChanges implements AutoCloseable {
      * Sets whether {@code node} is allowed to exit on its own, as it may when it has been removed
      * or finds no cluster to join.
      */
-    CompletionStage<Void> mayEnd(String node, boolean may);
+    CompletionStage<Void> setExitAllowed(String node, boolean allowed);
 
     /** Kills {@code node} and erases its data. */
     CompletionStage<Void> erase(String node);
@@ -52,67 +52,70 @@ public final class MemberChanges implements AutoCloseable {
     MEMBER,
     /** Its removal was requested, but has not been confirmed. */
     LEAVING,
-    GONE,
+    REMOVED,
     ERASED,
     /** It was added again, but is not a voter yet. */
     ADDED
   }
 
   /** The maximum number of attempts to remove a node before the fault is abandoned. */
-  private static final int MAX_TRIES = 25;
+  private static final int MAX_REMOVAL_ATTEMPTS = 25;
 
   private final Membership membership;
   private final Hosts hosts;
-  private final Executor later;
+  private final Executor retryExecutor;
   private final Map<String, Stage> stages = new LinkedHashMap<>();
   private final Map<String, CompletableFuture<Void>> joining = new LinkedHashMap<>();
-  private final Set<String> unwanted = new HashSet<>();
-  private CompletableFuture<?> turn = CompletableFuture.completedFuture(null);
+  private final Set<String> removalRequested = new HashSet<>();
+  private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(null);
   private boolean closed;
 
   /**
    * Creates an instance for a cluster in which all nodes are members.
    *
    * @param membership the membership client, which is closed with this object
-   * @param later runs a task after a short delay
+   * @param retryExecutor runs a task after a short delay
    */
-  public MemberChanges(List<String> nodes, Membership membership, Hosts hosts, Executor later) {
+  public MemberChanges(
+      List<String> nodes, Membership membership, Hosts hosts, Executor retryExecutor) {
     this.membership = membership;
     this.hosts = hosts;
-    this.later = later;
+    this.retryExecutor = retryExecutor;
     nodes.forEach(node -> stages.put(node, Stage.MEMBER));
   }
 
   /** See {@link dev.faultline.nemeses.Cluster#leave}. */
   public CompletionStage<Void> leave(String node) {
     synchronized (this) {
-      unwanted.add(node);
+      removalRequested.add(node);
     }
-    return inTurn(() -> letGo(node, MAX_TRIES));
+    return enqueue(() -> removeWithRetries(node, MAX_REMOVAL_ATTEMPTS));
   }
 
-  private CompletionStage<Void> letGo(String node, int tries) {
-    if (stage(node).compareTo(Stage.GONE) >= 0) {
+  private CompletionStage<Void> removeWithRetries(String node, int tries) {
+    if (stage(node).compareTo(Stage.REMOVED) >= 0) {
       return done();
     }
-    if (!isUnwanted(node)) {
+    if (!isRemovalRequested(node)) {
       return failed("it is wanted again");
     }
     return remove(node)
         .exceptionallyCompose(failure ->
             tries > 1
-                ? again(() -> letGo(node, tries - 1), failure)
+                ? retryLater(() -> removeWithRetries(node, tries - 1), failure)
                 : CompletableFuture.failedFuture(failure));
   }
 
   private CompletionStage<Void> remove(String node) {
-    return enoughWithout(node)
-        .thenCompose(unused -> hosts.mayEnd(node, true))
+    return requireQuorumWithout(node)
+        .thenCompose(unused -> hosts.setExitAllowed(node, true))
         .thenCompose(unused ->
-            beginsToLeave(node)
-                ? throughOthers(node, through -> membership.remove(through, node))
-                : hosts.mayEnd(node, false).thenCompose(unused2 -> failed("it is wanted again")))
-        .thenRun(() -> become(node, Stage.GONE));
+            tryMarkLeaving(node)
+                ? viaOtherMembers(node, via -> membership.remove(via, node))
+                : hosts
+                    .setExitAllowed(node, false)
+                    .thenCompose(unused2 -> failed("it is wanted again")))
+        .thenRun(() -> setStage(node, Stage.REMOVED));
   }
 
   /**
@@ -123,59 +126,59 @@ public final class MemberChanges implements AutoCloseable {
    * failure, that member could forget that the last change was committed, as etcd does, and wait
    * for a member that is gone.
    */
-  private CompletionStage<Void> enoughWithout(String node) {
+  private CompletionStage<Void> requireQuorumWithout(String node) {
     List<String> others = others(node);
     if (others.size() < Math.min(2, nodes().size() - 1)) {
       return failed("a single member would be left");
     }
-    List<CompletableFuture<Boolean>> answers = new ArrayList<>();
+    List<CompletableFuture<Boolean>> responses = new ArrayList<>();
     others.forEach(other ->
-        answers.add(
+        responses.add(
             membership
                 .members(other)
                 .handle((members, unused) -> members != null)
                 .toCompletableFuture()));
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+    return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
         .thenCompose(unused ->
-            answers.stream().filter(CompletableFuture::join).count() > others.size() / 2
+            responses.stream().filter(CompletableFuture::join).count() > others.size() / 2
                 ? done()
                 : failed("no majority of the others answers"));
   }
 
   /** See {@link dev.faultline.nemeses.Cluster#join}. */
   public synchronized CompletionStage<Void> join(String node) {
-    unwanted.remove(node);
+    removalRequested.remove(node);
     if (stage(node) == Stage.MEMBER) {
       return done();
     }
     if (stage(node) == Stage.LEAVING) { // A quorum may need this node, even for an earlier change.
       var unused = hosts.startJoining(node, nodes());
     }
-    CompletableFuture<Void> under = joining.get(node);
-    if (under == null || under.isDone()) {
-      under = inTurn(() -> comeBack(node)).copy();
-      joining.put(node, under);
+    CompletableFuture<Void> pending = joining.get(node);
+    if (pending == null || pending.isDone()) {
+      pending = enqueue(() -> rejoin(node)).copy();
+      joining.put(node, pending);
     }
-    return under;
+    return pending;
   }
 
-  private CompletionStage<Void> comeBack(String node) {
+  private CompletionStage<Void> rejoin(String node) {
     return switch (stage(node)) {
       case MEMBER -> done();
-      case LEAVING -> untilDone(() -> remove(node)).thenCompose(unused -> comeBack(node));
-      case GONE ->
+      case LEAVING -> retryUntilSuccess(() -> remove(node)).thenCompose(unused -> rejoin(node));
+      case REMOVED ->
           hosts
               .erase(node)
-              .thenRun(() -> become(node, Stage.ERASED))
-              .thenCompose(unused -> comeBack(node));
+              .thenRun(() -> setStage(node, Stage.ERASED))
+              .thenCompose(unused -> rejoin(node));
       case ERASED ->
-          untilDone(() -> throughOthers(node, through -> membership.add(through, node)))
-              .thenRun(() -> become(node, Stage.ADDED))
-              .thenCompose(unused -> comeBack(node));
+          retryUntilSuccess(() -> viaOtherMembers(node, via -> membership.add(via, node)))
+              .thenRun(() -> setStage(node, Stage.ADDED))
+              .thenCompose(unused -> rejoin(node));
       case ADDED ->
-          startUntilItVotes(node)
-              .thenRun(() -> become(node, Stage.MEMBER))
-              .thenCompose(unused -> hosts.mayEnd(node, false));
+          startAndPromote(node)
+              .thenRun(() -> setStage(node, Stage.MEMBER))
+              .thenCompose(unused -> hosts.setExitAllowed(node, false));
     };
   }
 
@@ -183,35 +186,37 @@ public final class MemberChanges implements AutoCloseable {
    * Starts the node and retries until it is promoted. A node that finds no member to join exits, so
    * each attempt starts it again.
    */
-  private CompletionStage<Void> startUntilItVotes(String node) {
-    return untilDone(() -> throughOthers(node, through -> membersWith(node, through)))
+  private CompletionStage<Void> startAndPromote(String node) {
+    return retryUntilSuccess(() -> viaOtherMembers(node, via -> membersWith(node, via)))
         .thenCompose(members -> hosts.startJoining(node, members))
         .thenCompose(unused ->
-            throughOthers(node, through -> membership.promote(through, node))
-                .exceptionallyCompose(failure -> again(() -> startUntilItVotes(node), failure)));
+            viaOtherMembers(node, via -> membership.promote(via, node))
+                .exceptionallyCompose(failure -> retryLater(() -> startAndPromote(node), failure)));
   }
 
-  private CompletionStage<List<String>> membersWith(String node, String through) {
+  private CompletionStage<List<String>> membersWith(String node, String via) {
     return membership
-        .members(through)
+        .members(via)
         .thenCompose(members ->
             members.containsKey(node)
                 ? CompletableFuture.completedFuture(List.copyOf(members.keySet()))
-                : failed(through + " does not know yet that " + node + " may join"));
+                : failed(via + " does not know yet that " + node + " may join"));
   }
 
-  private <T> CompletionStage<T> untilDone(Supplier<CompletionStage<T>> attempt) {
-    return attempt.get().exceptionallyCompose(failure -> again(() -> untilDone(attempt), failure));
+  private <T> CompletionStage<T> retryUntilSuccess(Supplier<CompletionStage<T>> attempt) {
+    return attempt
+        .get()
+        .exceptionallyCompose(failure -> retryLater(() -> retryUntilSuccess(attempt), failure));
   }
 
   /** Sends the request through each other member in turn until one succeeds. */
-  private <T> CompletionStage<T> throughOthers(
+  private <T> CompletionStage<T> viaOtherMembers(
       String node, Function<String, CompletionStage<T>> request) {
-    CompletionStage<T> asked = failed("there is no other member");
+    CompletionStage<T> result = failed("there is no other member");
     for (String other : others(node)) {
-      asked = asked.exceptionallyCompose(unused -> request.apply(other));
+      result = result.exceptionallyCompose(unused -> request.apply(other));
     }
-    return asked;
+    return result;
   }
 
   private synchronized List<String> nodes() {
@@ -229,24 +234,24 @@ public final class MemberChanges implements AutoCloseable {
    * Returns whether {@code node} is a full member: its removal has not begun, or it has rejoined as
    * a voter.
    */
-  public boolean isSettled(String node) {
+  public boolean isFullMember(String node) {
     return stage(node) == Stage.MEMBER;
   }
 
   /** Returns whether all nodes are full members and no removal is pending. */
-  public synchronized boolean areOver() {
-    return unwanted.isEmpty() && stages.keySet().stream().allMatch(this::isSettled);
+  public synchronized boolean isIdle() {
+    return removalRequested.isEmpty() && stages.keySet().stream().allMatch(this::isFullMember);
   }
 
   /**
    * Asks the other members whether {@code node} is a voter. If none responds, a node whose removal
    * was confirmed counts as a non-voter; otherwise the stage fails.
    */
-  public CompletionStage<Boolean> hasVote(String node) {
-    return throughOthers(node, membership::members)
+  public CompletionStage<Boolean> isVoter(String node) {
+    return viaOtherMembers(node, membership::members)
         .thenApply(members -> members.getOrDefault(node, false))
         .exceptionallyCompose(failure ->
-            stage(node).compareTo(Stage.GONE) >= 0
+            stage(node).compareTo(Stage.REMOVED) >= 0
                 ? CompletableFuture.completedFuture(false)
                 : CompletableFuture.failedFuture(failure));
   }
@@ -255,7 +260,7 @@ public final class MemberChanges implements AutoCloseable {
     return stages.getOrDefault(node, Stage.MEMBER);
   }
 
-  private synchronized void become(String node, Stage stage) {
+  private synchronized void setStage(String node, Stage stage) {
     stages.put(node, stage);
   }
 
@@ -263,16 +268,16 @@ public final class MemberChanges implements AutoCloseable {
    * Marks the node as leaving, unless its removal was cancelled while the other members were being
    * queried.
    */
-  private synchronized boolean beginsToLeave(String node) {
-    if (stage(node) == Stage.MEMBER && !isUnwanted(node)) {
+  private synchronized boolean tryMarkLeaving(String node) {
+    if (stage(node) == Stage.MEMBER && !isRemovalRequested(node)) {
       return false;
     }
-    become(node, Stage.LEAVING);
+    setStage(node, Stage.LEAVING);
     return true;
   }
 
-  private synchronized boolean isUnwanted(String node) {
-    return unwanted.contains(node);
+  private synchronized boolean isRemovalRequested(String node) {
+    return removalRequested.contains(node);
   }
 
   private synchronized boolean isClosed() {
@@ -280,27 +285,29 @@ public final class MemberChanges implements AutoCloseable {
   }
 
   /** Runs a change after all previously requested changes have finished. */
-  private synchronized CompletableFuture<Void> inTurn(Supplier<CompletionStage<Void>> change) {
-    CompletableFuture<Void> over =
-        turn.handle((unused, unused2) -> null)
+  private synchronized CompletableFuture<Void> enqueue(Supplier<CompletionStage<Void>> change) {
+    CompletableFuture<Void> completion =
+        lastChange
+            .handle((unused, unused2) -> null)
             .thenCompose(unused -> isClosed() ? failed("the cluster is closed") : change.get());
-    turn = over;
-    return over;
+    lastChange = completion;
+    return completion;
   }
 
   /** Retries {@code attempt} after a short delay, unless the cluster has been closed. */
-  private <T> CompletionStage<T> again(Supplier<CompletionStage<T>> attempt, Throwable failure) {
+  private <T> CompletionStage<T> retryLater(
+      Supplier<CompletionStage<T>> attempt, Throwable failure) {
     return isClosed()
         ? CompletableFuture.failedFuture(failure)
-        : CompletableFuture.supplyAsync(attempt, later).thenCompose(stage -> stage);
+        : CompletableFuture.supplyAsync(attempt, retryExecutor).thenCompose(stage -> stage);
   }
 
   private static CompletionStage<Void> done() {
     return CompletableFuture.completedFuture(null);
   }
 
-  private static <T> CompletionStage<T> failed(String why) {
-    return CompletableFuture.failedFuture(new IOException(why));
+  private static <T> CompletionStage<T> failed(String reason) {
+    return CompletableFuture.failedFuture(new IOException(reason));
   }
 
   /** Abandons the changes in progress. */

@@ -39,15 +39,15 @@ public final class NodeProbes implements AutoCloseable {
   public static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final int STATUS_OK = 200;
-  private static final String CLOCK = "/clock";
+  private static final String CLOCK_PATH = "/clock";
 
   /** A node that answers within this time is not paused, even if its process seems to be. */
-  private static final Duration PAUSED_IF_SILENT_FOR = Duration.ofMillis(250);
+  private static final Duration PAUSE_PROBE_TIMEOUT = Duration.ofMillis(250);
 
   /** The timeout for setting a clock, which also allows for a node that was just resumed. */
-  private static final Duration SET_WITHIN = Duration.ofSeconds(5);
+  private static final Duration SET_CLOCK_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final int TRIES_OF_STARTING_NODES = 20;
+  private static final int MAX_SET_CLOCK_ATTEMPTS = 20;
 
   private final SystemUnderTest system;
   private final Map<String, InetSocketAddress> clients;
@@ -108,9 +108,9 @@ public final class NodeProbes implements AutoCloseable {
    * as paused only if it also fails to respond. Connecting is not a sufficient test, because the
    * kernel accepts connections for a paused process.
    */
-  public CompletionStage<NodeCondition> believed(String node, NodeCondition condition) {
+  public CompletionStage<NodeCondition> confirmCondition(String node, NodeCondition condition) {
     return condition == NodeCondition.PAUSED && statusProbe != null
-        ? status(node, PAUSED_IF_SILENT_FOR)
+        ? status(node, PAUSE_PROBE_TIMEOUT)
             .handle(
                 (status, unused) -> status == null ? NodeCondition.PAUSED : NodeCondition.RUNNING)
         : CompletableFuture.completedFuture(condition);
@@ -133,18 +133,21 @@ public final class NodeProbes implements AutoCloseable {
 
   /** See {@link dev.faultline.nemeses.Cluster#readClock}. */
   public CompletionStage<ClockReading> readClock(String node) {
-    long askedNanos = System.nanoTime();
-    return get(node, CLOCK, HttpRequest.newBuilder().timeout(TIMEOUT))
-        .thenApply(shown -> {
-          long halfNanos = (System.nanoTime() - askedNanos) / 2;
+    long sentNanos = System.nanoTime();
+    return get(node, CLOCK_PATH, HttpRequest.newBuilder().timeout(TIMEOUT))
+        .thenApply(body -> {
+          long halfRoundTripNanos = (System.nanoTime() - sentNanos) / 2;
           return new ClockReading(
-              askedNanos + halfNanos, halfNanos, Long.parseLong(shown.strip()), Duration.ZERO);
+              sentNanos + halfRoundTripNanos,
+              halfRoundTripNanos,
+              Long.parseLong(body.strip()),
+              Duration.ZERO);
         });
   }
 
   /** See {@link dev.faultline.nemeses.Cluster#setClock}. */
   public CompletionStage<Void> setClock(String node, ClockState state) {
-    return setClock(node, state.rate(), TRIES_OF_STARTING_NODES);
+    return setClock(node, state.rate(), MAX_SET_CLOCK_ATTEMPTS);
   }
 
   /**
@@ -153,8 +156,8 @@ public final class NodeProbes implements AutoCloseable {
    */
   private CompletionStage<Void> setClock(String node, double rate, int tries) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder().timeout(SET_WITHIN).POST(BodyPublishers.noBody());
-    return get(node, CLOCK + "?rate=" + rate, request)
+        HttpRequest.newBuilder().timeout(SET_CLOCK_TIMEOUT).POST(BodyPublishers.noBody());
+    return get(node, CLOCK_PATH + "?rate=" + rate, request)
         .<Void>thenApply(unused -> null)
         .exceptionallyCompose(error -> {
           boolean isStarting = error.getCause() instanceof ConnectException;
@@ -167,7 +170,7 @@ public final class NodeProbes implements AutoCloseable {
               ? CompletableFuture.supplyAsync(
                       () -> setClock(node, rate, tries - 1),
                       CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS))
-                  .thenCompose(again -> again)
+                  .thenCompose(retry -> retry)
               : CompletableFuture.failedFuture(error);
         });
   }

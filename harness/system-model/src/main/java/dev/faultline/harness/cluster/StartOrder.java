@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Starts nodes in dependency order, each as soon as the nodes that it {@linkplain
- * ClusterNode#startsAfter depends on} have reached the required milestones. Nodes without
+ * ClusterNode#startDependencies depends on} have reached the required milestones. Nodes without
  * dependencies start concurrently.
  */
 record StartOrder(Nodes nodes) {
 
-  private static final long LOOK_AGAIN_MILLIS = 100;
+  private static final long POLL_INTERVAL_MILLIS = 100;
 
   /** Starts nodes and queries their progress. */
   interface Nodes {
@@ -33,38 +33,40 @@ record StartOrder(Nodes nodes) {
   CompletionStage<Void> startAll(Map<String, ? extends ClusterNode> all) {
     Map<String, CompletableFuture<String>> starts = new LinkedHashMap<>();
     all.keySet().forEach(name -> starts.put(name, new CompletableFuture<>()));
-    CompletableFuture<String> whole = new CompletableFuture<>();
+    CompletableFuture<String> allStarted = new CompletableFuture<>();
     all.forEach((name, node) -> {
       CompletableFuture<String> start = Objects.requireNonNull(starts.get(name));
       var unused =
           CompletableFuture.allOf(
-                  node.startsAfter().entrySet().stream()
+                  node.startDependencies().entrySet().stream()
                       .map(other ->
                           Objects.requireNonNull(starts.get(other.getKey()), other.getKey())
-                              .thenCompose(started -> until(started, other.getValue())))
+                              .thenCompose(started -> awaitMilestone(started, other.getValue())))
                       .toArray(CompletableFuture<?>[]::new))
               .thenCompose(unused2 -> nodes.start(name))
               .handle((unused2, failure) ->
                   failure == null
                       ? start.complete(name)
-                      : whole.completeExceptionally(failure)); // Its dependents would wait forever.
+                      : allStarted.completeExceptionally(
+                          failure)); // Its dependents would wait forever.
     });
     var unused =
         CompletableFuture.allOf(starts.values().toArray(CompletableFuture<?>[]::new))
-            .thenAccept(unused2 -> whole.complete("all"));
-    return whole.thenAccept(unused2 -> {});
+            .thenAccept(unused2 -> allStarted.complete("all"));
+    return allStarted.thenAccept(unused2 -> {});
   }
 
   /** Polls until {@code node} has reached the milestone, and completes with its name. */
-  private CompletionStage<String> until(String node, Milestone milestone) {
+  private CompletionStage<String> awaitMilestone(String node, Milestone milestone) {
     return nodes
         .hasReached(node, milestone)
         .thenCompose(reached ->
             reached
                 ? CompletableFuture.completedFuture(node)
                 : CompletableFuture.supplyAsync(
-                        () -> until(node, milestone),
-                        CompletableFuture.delayedExecutor(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS))
-                    .thenCompose(later -> later));
+                        () -> awaitMilestone(node, milestone),
+                        CompletableFuture.delayedExecutor(
+                            POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS))
+                    .thenCompose(retry -> retry));
   }
 }

@@ -63,10 +63,10 @@ public final class ThreadedCluster implements ManagedCluster {
   private final @Nullable MemberChanges members;
 
   /** The faults that currently allow each node to exit on its own, by node name. */
-  private final Map<String, Set<String>> excuses = new ConcurrentHashMap<>();
+  private final Map<String, Set<String>> faultsAllowingExit = new ConcurrentHashMap<>();
 
-  private volatile boolean ended;
-  private boolean gone;
+  private volatile boolean closing;
+  private boolean closed;
 
   /**
    * Creates a cluster of {@code nodes}, none of which is running yet.
@@ -99,7 +99,7 @@ public final class ThreadedCluster implements ManagedCluster {
       threads.put(
           node,
           Executors.newSingleThreadExecutor(
-              Thread.ofPlatform().daemon().name(kind.word() + "-" + node).factory()));
+              Thread.ofPlatform().daemon().name(kind.label() + "-" + node).factory()));
     }
     this.members =
         layout.system().changesMembers()
@@ -113,7 +113,7 @@ public final class ThreadedCluster implements ManagedCluster {
 
   private List<String> replaceableNodes() {
     return roles().all().stream()
-        .filter(role -> role.optionalFaults().contains(StandardFault.MEMBER.word()))
+        .filter(role -> role.optionalFaults().contains(StandardFault.MEMBER.label()))
         .map(Role::nodes)
         .findFirst()
         .orElse(layout.nodes());
@@ -122,23 +122,23 @@ public final class ThreadedCluster implements ManagedCluster {
   private final class Hosts implements MemberChanges.Hosts {
 
     @Override
-    public CompletionStage<Void> mayEnd(String node, boolean may) {
-      return ThreadedCluster.this.mayEnd(node, "member", may);
+    public CompletionStage<Void> setExitAllowed(String node, boolean allowed) {
+      return ThreadedCluster.this.setExitAllowed(node, "member", allowed);
     }
 
     @Override
     public CompletionStage<Void> erase(String node) {
-      return act(node, ClusterNode::erase);
+      return runOnNode(node, ClusterNode::erase);
     }
 
     @Override
-    public CompletionStage<Void> startJoining(String node, List<String> all) {
-      return act(
+    public CompletionStage<Void> startJoining(String node, List<String> memberNames) {
+      return runOnNode(
           node,
-          one -> {
-            if (!ended) { // After close, nothing would stop the node again.
-              one.join(all);
-              one.resume(); // A node paused during its removal may be needed for a quorum.
+          target -> {
+            if (!closing) { // After close, nothing would stop the node again.
+              target.join(memberNames);
+              target.resume(); // A node paused during its removal may be needed for a quorum.
             }
           });
     }
@@ -194,115 +194,117 @@ public final class ThreadedCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<Void> startAll() {
-    return new StartOrder(new Starts()).startAll(nodes);
+    return new StartOrder(new NodeStarter()).startAll(nodes);
   }
 
-  private final class Starts implements StartOrder.Nodes {
+  private final class NodeStarter implements StartOrder.Nodes {
 
     @Override
     public CompletionStage<Void> start(String node) {
-      return ended
+      return closing
           ? CompletableFuture.failedFuture(new IOException("the cluster is closed"))
           : ThreadedCluster.this.start(node);
     }
 
     @Override
     public CompletionStage<Boolean> hasReached(String node, ClusterNode.Milestone milestone) {
-      return ended
+      return closing
           ? CompletableFuture.failedFuture(new IOException("the cluster is closed"))
-          : ask(node, one -> one.hasReached(milestone));
+          : callOnNode(node, target -> target.hasReached(milestone));
     }
   }
 
   @Override
   public CompletionStage<Void> kill(String node) {
-    return act(node, ClusterNode::kill);
+    return runOnNode(node, ClusterNode::kill);
   }
 
   @Override
   public CompletionStage<Void> start(String node) {
-    return act(node, ClusterNode::start);
+    return runOnNode(node, ClusterNode::start);
   }
 
   @Override
   public CompletionStage<Void> startEmpty(String node) {
-    return act(
+    return runOnNode(
         node,
-        one -> {
-          one.erase();
-          one.join(List.of());
+        target -> {
+          target.erase();
+          target.join(List.of());
         });
   }
 
   @Override
   public CompletionStage<Void> pause(String node) {
-    return act(node, ClusterNode::pause);
+    return runOnNode(node, ClusterNode::pause);
   }
 
   @Override
   public CompletionStage<Void> resume(String node) {
-    return act(node, ClusterNode::resume);
+    return runOnNode(node, ClusterNode::resume);
   }
 
   @Override
-  public CompletionStage<Void> unplug(String node) {
-    return act(node, ClusterNode::unplug);
+  public CompletionStage<Void> disconnect(String node) {
+    return runOnNode(node, ClusterNode::unplug);
   }
 
   @Override
-  public CompletionStage<Void> plugIn(String node) {
-    return act(node, ClusterNode::plugIn);
+  public CompletionStage<Void> reconnect(String node) {
+    return runOnNode(node, ClusterNode::plugIn);
   }
 
   @Override
   public CompletionStage<Void> setClock(String node, ClockState state) {
-    return servesClock(node) ? probes.setClock(node, state) : act(node, one -> one.setClock(state));
+    return servesClock(node)
+        ? probes.setClock(node, state)
+        : runOnNode(node, target -> target.setClock(state));
   }
 
   @Override
   public CompletionStage<ClockReading> readClock(String node) {
-    return servesClock(node) ? probes.readClock(node) : ask(node, ClusterNode::readClock);
+    return servesClock(node) ? probes.readClock(node) : callOnNode(node, ClusterNode::readClock);
   }
 
   @Override
   public CompletionStage<Void> setDisk(String node, DiskState state) {
-    return act(node, one -> one.setDisk(state));
+    return runOnNode(node, target -> target.setDisk(state));
   }
 
   @Override
-  public CompletionStage<DiskState> tryDisk(String node) {
-    return ask(node, ClusterNode::tryDisk);
+  public CompletionStage<DiskState> probeDisk(String node) {
+    return callOnNode(node, ClusterNode::probeDisk);
   }
 
   @Override
   public CompletionStage<Void> terminate(String node) {
-    return act(node, ClusterNode::terminate);
+    return runOnNode(node, ClusterNode::terminate);
   }
 
   @Override
   public CompletionStage<Void> install(String node, boolean upgraded) {
-    return act(node, one -> one.install(upgraded));
+    return runOnNode(node, target -> target.install(upgraded));
   }
 
   @Override
   public CompletionStage<Void> backUp(String node, Corruption corruption) {
-    return besideNode(
+    return callInBackground(
             node,
-            one -> {
-              one.backUp(corruption);
-              return one;
+            target -> {
+              target.backUp(corruption);
+              return target;
             })
         .thenAccept(unused -> {});
   }
 
   @Override
   public CompletionStage<Optional<Damage>> corrupt(String node, Corruption corruption) {
-    return besideNode(node, one -> one.corrupt(corruption));
+    return callInBackground(node, target -> target.corrupt(corruption));
   }
 
   /** Runs a task that can take seconds on a separate thread, so that it delays no other fault. */
-  private <T> CompletionStage<T> besideNode(String name, Question<T> question) {
-    return BlockingProbe.ask(() -> question.of(Objects.requireNonNull(nodes.get(name), name)));
+  private <T> CompletionStage<T> callInBackground(String name, NodeTask<T> task) {
+    return BlockingProbe.ask(() -> task.call(Objects.requireNonNull(nodes.get(name), name)));
   }
 
   private boolean servesClock(String node) {
@@ -321,12 +323,12 @@ public final class ThreadedCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<NodeCondition> condition(String node) {
-    return members == null || members.isSettled(node)
+    return members == null || members.isFullMember(node)
         ? conditionOfProcess(node)
         : members
-            .hasVote(node)
-            .thenCompose(votes ->
-                votes
+            .isVoter(node)
+            .thenCompose(isVoter ->
+                isVoter
                     ? conditionOfProcess(node)
                     : CompletableFuture.completedFuture(NodeCondition.ABSENT));
   }
@@ -336,8 +338,8 @@ public final class ThreadedCluster implements ManagedCluster {
    * unresponsive.
    */
   private CompletionStage<NodeCondition> conditionOfProcess(String node) {
-    return ask(node, ClusterNode::condition)
-        .thenCompose(condition -> probes.believed(node, condition));
+    return callOnNode(node, ClusterNode::condition)
+        .thenCompose(condition -> probes.confirmCondition(node, condition));
   }
 
   /**
@@ -345,7 +347,7 @@ public final class ThreadedCluster implements ManagedCluster {
    */
   @Override
   public CompletionStage<NodeStatus> status(String node) {
-    return members == null || members.isSettled(node)
+    return members == null || members.isFullMember(node)
         ? probes.status(node)
         : CompletableFuture.failedFuture(new IOException(node + " is no member"));
   }
@@ -355,29 +357,29 @@ public final class ThreadedCluster implements ManagedCluster {
    * thread.
    */
   @Override
-  public CompletionStage<Void> mayEnd(String node, String fault, boolean may) {
-    return act(
+  public CompletionStage<Void> setExitAllowed(String node, String fault, boolean allowed) {
+    return runOnNode(
         node,
-        one -> {
-          Set<String> of = excuses.computeIfAbsent(node, unused2 -> new HashSet<>());
-          var unused = may ? of.add(fault) : of.remove(fault);
-          one.mayEnd(AllowedExit.during(of));
+        target -> {
+          Set<String> faults = faultsAllowingExit.computeIfAbsent(node, unused2 -> new HashSet<>());
+          var unused = allowed ? faults.add(fault) : faults.remove(fault);
+          target.setAllowedExit(AllowedExit.during(faults));
         });
   }
 
   @Override
-  public CompletionStage<FaultedNode> faulted(String node) {
-    return ask(
+  public CompletionStage<FaultedNode> faultTarget(String node) {
+    return callOnNode(
         node,
-        one -> {
-          NodeCondition condition = one.condition();
+        target -> {
+          NodeCondition condition = target.condition();
           return new FaultedNode(
               Objects.requireNonNull(addresses.get(node))
                   .among(roles().of(node).nodes())
                   .seenAt(
                       infrastructure.clients(),
                       Optional.ofNullable(infrastructure.metrics().get(node))),
-              one.handles(),
+              target.handles(),
               condition == NodeCondition.RUNNING || condition == NodeCondition.PAUSED,
               layout.certificates().map(certificates -> certificates.certificates().client()));
         });
@@ -385,7 +387,7 @@ public final class ThreadedCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<Void> checkHealth(String node) {
-    return ask(node, ClusterNode::reportsHealth)
+    return callOnNode(node, ClusterNode::reportsHealth)
         .thenCompose(isHealthy ->
             isHealthy ? CompletableFuture.completedFuture(null) : probes.checkHealth(node));
   }
@@ -416,58 +418,60 @@ public final class ThreadedCluster implements ManagedCluster {
   }
 
   @Override
-  public Optional<CallInjector> calls() {
+  public Optional<CallInjector> callInjector() {
     return Optional.of(calls);
   }
 
-  private interface Act {
+  private interface NodeAction {
     void perform(ClusterNode node) throws IOException;
   }
 
-  private interface Question<T> {
-    T of(ClusterNode node) throws IOException;
+  private interface NodeTask<T> {
+    T call(ClusterNode node) throws IOException;
   }
 
-  private CompletableFuture<Void> all(Act act) {
+  private CompletableFuture<Void> runOnAllNodes(NodeAction action) {
     return CompletableFuture.allOf(
-        nodes.keySet().stream().map(node -> act(node, act)).toArray(CompletableFuture<?>[]::new));
+        nodes.keySet().stream()
+            .map(node -> runOnNode(node, action))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
-  private CompletableFuture<Void> act(String name, Act act) {
-    return ask(
+  private CompletableFuture<Void> runOnNode(String name, NodeAction action) {
+    return callOnNode(
             name,
             node -> {
-              act.perform(node);
+              action.perform(node);
               return node;
             })
         .thenAccept(unused -> {});
   }
 
   /**
-   * Runs {@code question} on the node's thread. Catches every throwable, because the node's process
+   * Runs {@code task} on the node's thread. Catches every throwable, because the node's process
    * would die with that thread.
    */
   @SuppressWarnings("CatchThrowable")
-  private <T> CompletableFuture<T> ask(String name, Question<T> question) {
+  private <T> CompletableFuture<T> callOnNode(String name, NodeTask<T> task) {
     ClusterNode node = nodes.get(name);
     ExecutorService thread = threads.get(name);
     if (node == null || thread == null) {
       return CompletableFuture.failedFuture(
           new IllegalArgumentException("there is no node '" + name + "'"));
     }
-    CompletableFuture<T> answer = new CompletableFuture<>();
+    CompletableFuture<T> result = new CompletableFuture<>();
     try {
       thread.execute(() -> {
         try {
-          answer.complete(question.of(node));
+          result.complete(task.call(node));
         } catch (Throwable e) {
-          answer.completeExceptionally(e);
+          result.completeExceptionally(e);
         }
       });
     } catch (RejectedExecutionException e) {
-      answer.completeExceptionally(new IOException("the cluster is closed", e));
+      result.completeExceptionally(new IOException("the cluster is closed", e));
     }
-    return answer;
+    return result;
   }
 
   /**
@@ -478,24 +482,24 @@ public final class ThreadedCluster implements ManagedCluster {
    */
   @Override
   public synchronized void close() throws IOException {
-    if (gone) {
+    if (closed) {
       return;
     }
-    if (!ended) {
-      ended = true;
-      endInOrder();
+    if (!closing) {
+      closing = true;
+      shutDownGracefully();
     }
-    infrastructure.rest().close();
-    gone = true;
+    infrastructure.cleanup().close();
+    closed = true;
   }
 
-  private void endInOrder() {
+  private void shutDownGracefully() {
     if (members != null) {
       members.close();
     }
     try {
-      all(ClusterNode::end)
-          .orTimeout(infrastructure.endWithin().toSeconds(), TimeUnit.SECONDS)
+      runOnAllNodes(ClusterNode::shutDown)
+          .orTimeout(infrastructure.shutdownTimeout().toSeconds(), TimeUnit.SECONDS)
           .join();
     } catch (CompletionException unused) {
       // Closing the infrastructure removes the remaining nodes, or reports that it cannot.

@@ -46,7 +46,7 @@ public final class CommandFiles {
   }
 
   /** Returns the environment variables that give commands the nodes' names and client addresses. */
-  public static Map<String, String> addresses(Map<String, ClientEndpoint> clientEndpoints) {
+  public static Map<String, String> addressVariables(Map<String, ClientEndpoint> clientEndpoints) {
     Map<String, String> nodes = new LinkedHashMap<>();
     clientEndpoints.forEach((node, endpoint) -> {
       if (endpoint instanceof ClientEndpoint.Address(InetSocketAddress address)) {
@@ -65,11 +65,11 @@ public final class CommandFiles {
    * @throws UncheckedIOException if they cannot be read
    */
   public List<TestCommand> list() {
-    return in(folder);
+    return listIn(folder);
   }
 
   /** Returns the commands in {@code folder}, as {@link #list} does. */
-  public static List<TestCommand> in(Path folder) {
+  public static List<TestCommand> listIn(Path folder) {
     try {
       List<TestCommand> commands = new ArrayList<>(ofTemplate("", folder));
       for (Path each : sorted(folder)) {
@@ -135,34 +135,35 @@ public final class CommandFiles {
     /**
      * Returns the command's environment variables.
      *
-     * @param seenAt the directory of {@link #output} as the command sees it
-     * @param more variables specific to this command
+     * @param outputDirectory the directory of {@link #output} as the command sees it
+     * @param extraVariables variables specific to this command
      */
-    public Map<String, String> variables(String seenAt, Map<String, String> more) {
+    public Map<String, String> variables(
+        String outputDirectory, Map<String, String> extraVariables) {
       Map<String, String> all = new LinkedHashMap<>(environment);
-      all.putAll(ProgramOutput.ofCommand(seenAt, number));
-      all.putAll(more);
+      all.putAll(ProgramOutput.commandEnvironment(outputDirectory, number));
+      all.putAll(extraVariables);
       return all;
     }
 
     /** Returns the command's result. Deletes its log if it succeeded. */
-    public CommandEnd end(int exitCode) {
+    public TestCommandResult finish(int exitCode) {
       try {
         String tail = tail(log);
         if (exitCode == 0) {
           output.commandSucceeded(number);
           Files.delete(log);
         }
-        return new CommandEnd(exitCode, tail);
+        return new TestCommandResult(exitCode, tail);
       } catch (IOException e) {
-        return new CommandEnd(exitCode, "its output cannot be read: " + e.getMessage());
+        return new TestCommandResult(exitCode, "its output cannot be read: " + e.getMessage());
       }
     }
   }
 
   private static String tail(Path log) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-      byte[] last = new byte[(int) Math.min(file.length(), CommandEnd.MAX_OUTPUT)];
+      byte[] last = new byte[(int) Math.min(file.length(), TestCommandResult.MAX_OUTPUT)];
       file.seek(file.length() - last.length);
       file.readFully(last);
       return new String(last, UTF_8);

@@ -27,7 +27,7 @@ public final class CommandRules {
 
   private final List<TestCommand> commands;
   private final List<TestCommand> running = new ArrayList<>();
-  private final Set<TestCommand> begun = new HashSet<>();
+  private final Set<TestCommand> started = new HashSet<>();
   private Stage stage = Stage.BEGINNING;
 
   /** Creates the rules for the {@code commands} of one template, none of which is running. */
@@ -54,42 +54,47 @@ public final class CommandRules {
 
   private boolean mayStart(TestCommand command) {
     return switch (command.kind()) {
-      case FIRST -> stage == Stage.BEGINNING && isFirstOfKind(CommandKind.FIRST);
+      case FIRST -> stage == Stage.BEGINNING && noneStartedOfKind(CommandKind.FIRST);
       case PARALLEL_DRIVER ->
           stage == Stage.DRIVING
-              && isFirstOfKind(CommandKind.SINGLETON_DRIVER)
+              && noneStartedOfKind(CommandKind.SINGLETON_DRIVER)
               && running.stream().noneMatch(other -> other.kind() == CommandKind.SERIAL_DRIVER);
       case SERIAL_DRIVER ->
-          stage == Stage.DRIVING && isFirstOfKind(CommandKind.SINGLETON_DRIVER) && !isDriven();
+          stage == Stage.DRIVING
+              && noneStartedOfKind(CommandKind.SINGLETON_DRIVER)
+              && !isDriverRunning();
       case SINGLETON_DRIVER ->
-          stage == Stage.DRIVING && begun.stream().noneMatch(other -> other.kind().isDriver());
+          stage == Stage.DRIVING && started.stream().noneMatch(other -> other.kind().isDriver());
       case ANYTIME -> stage == Stage.DRIVING;
       case EVENTUALLY ->
-          stage == Stage.AFTER_FAULTS && running.isEmpty() && isFirstOfKind(CommandKind.EVENTUALLY);
-      case FINALLY -> stage == Stage.AFTER_DRIVERS && running.isEmpty() && !begun.contains(command);
+          stage == Stage.AFTER_FAULTS
+              && running.isEmpty()
+              && noneStartedOfKind(CommandKind.EVENTUALLY);
+      case FINALLY ->
+          stage == Stage.AFTER_DRIVERS && running.isEmpty() && !started.contains(command);
     };
   }
 
-  private boolean isFirstOfKind(CommandKind kind) {
-    return begun.stream().noneMatch(other -> other.kind() == kind);
+  private boolean noneStartedOfKind(CommandKind kind) {
+    return started.stream().noneMatch(other -> other.kind() == kind);
   }
 
   /** Returns whether a driver is running. */
-  public boolean isDriven() {
+  public boolean isDriverRunning() {
     return running.stream().anyMatch(other -> other.kind().isDriver());
   }
 
   /** Records that {@code command} has started. It must be {@link #startable}. */
-  public void began(TestCommand command) {
+  public void markStarted(TestCommand command) {
     if (!mayStart(command)) {
       throw new IllegalArgumentException(command + " must not start now");
     }
-    begun.add(command);
+    started.add(command);
     running.add(command);
   }
 
   /** Records that one running instance of {@code command} has ended. */
-  public void ended(TestCommand command) {
+  public void markEnded(TestCommand command) {
     running.remove(command);
   }
 }

@@ -10,11 +10,11 @@ public interface RunningCommand {
    * be run, for example because its container is gone. That is not a failure of the system under
    * test.
    */
-  CompletionStage<CommandEnd> end();
+  CompletionStage<TestCommandResult> onExit();
 
   /**
-   * Kills the command and all processes that it started, if it is still running. {@link #end} then
-   * completes.
+   * Kills the command and all processes that it started, if it is still running. {@link #onExit}
+   * then completes.
    */
   void cancel();
 }

@@ -133,7 +133,7 @@ public final class CrashModel implements Closeable {
    * @param position the file offset, or {@link #END_OF_FILE}
    */
   public void beforeWrite(Path file, long position, long length) throws IOException {
-    UnsyncedFile log = log(file);
+    UnsyncedFile log = undoLogOf(file);
     long offset = position == END_OF_FILE ? log.size() : position;
     listener.beforeChange("write", file, offset, length);
     log.beforeWrite(offset, length);
@@ -142,18 +142,18 @@ public final class CrashModel implements Closeable {
   /** Announces a truncate(2), which can also extend the file, or an open(2) with O_TRUNC. */
   public void beforeResize(Path file, long size) throws IOException {
     listener.beforeChange("resize", file, size, 0);
-    log(file).beforeResize(size, /* isAtomic= */ true);
+    undoLogOf(file).beforeResize(size, /* isAtomic= */ true);
   }
 
   /** Announces a fallocate(2) that extends the file to at least {@code size} bytes. */
   public void beforeAllocate(Path file, long size) throws IOException {
-    UnsyncedFile log = log(file);
+    UnsyncedFile log = undoLogOf(file);
     log.beforeResize(Math.max(size, log.size()), /* isAtomic= */ false);
   }
 
   /** Announces that a range of the file becomes writable through a shared memory mapping. */
   public void beforeMap(Path file, long position, long length) throws IOException {
-    log(file).beforeMap(position, length);
+    undoLogOf(file).beforeMap(position, length);
   }
 
   /**
@@ -161,11 +161,11 @@ public final class CrashModel implements Closeable {
    * for it before it copies each page. Does nothing if that write has been synced.
    */
   public void interruptWrite(Path file, RandomGenerator random) throws IOException {
-    log(file).interruptWrite(random);
+    undoLogOf(file).interruptWrite(random);
   }
 
-  private UnsyncedFile log(Path path) throws IOException {
-    settle();
+  private UnsyncedFile undoLogOf(Path path) throws IOException {
+    resolvePendingChange();
     long inode = inode(path);
     UnsyncedFile known = files.get(inode);
     if (known == null) {
@@ -208,7 +208,7 @@ public final class CrashModel implements Closeable {
 
   /** Announces the creation of a file, directory or link. */
   public void beforeCreate(Path entry) throws IOException {
-    settle();
+    resolvePendingChange();
     if (isEntry(entry)) {
       listener.beforeChange("create", entry, 0, 0);
       entries.beforeCreate(entry);
@@ -217,7 +217,7 @@ public final class CrashModel implements Closeable {
 
   /** Announces an unlink(2) or rmdir(2). */
   public void beforeRemove(Path entry) throws IOException {
-    settle();
+    resolvePendingChange();
     if (isEntry(entry)) {
       listener.beforeChange("remove", entry, 0, 0);
       entries.beforeRemove(entry);
@@ -235,7 +235,7 @@ public final class CrashModel implements Closeable {
   }
 
   private void beforeRename(Path from, Path to, boolean isExchange) throws IOException {
-    settle();
+    resolvePendingChange();
     if (isEntry(from) && isEntry(to)) {
       listener.beforeRename(from, to);
       entries.beforeRename(from, to, isExchange);
@@ -252,8 +252,8 @@ public final class CrashModel implements Closeable {
    * Records the outcome of the announced change to a directory. Every other method does this first.
    * Call it directly to release the backup link, which programs can see, of a failed removal.
    */
-  public void settle() throws IOException {
-    entries.settle();
+  public void resolvePendingChange() throws IOException {
+    entries.resolveAttempt();
   }
 
   // Syncs.
@@ -283,13 +283,13 @@ public final class CrashModel implements Closeable {
   }
 
   private Sync beginEntrySync(Path name, long inode) throws IOException {
-    settle();
+    resolvePendingChange();
     return contains(name) ? new Sync(List.of(new Entries(entries.mark(name, inode)))) : Sync.NONE;
   }
 
   /** Begins a sync of all files and directories, as sync(2) does. */
   public Sync beginSyncAll() throws IOException {
-    settle();
+    resolvePendingChange();
     List<Part> parts = new ArrayList<>(List.of(new Entries(entries.mark())));
     files.forEach((inode, file) -> parts.add(new WholeFile(inode, file, file.mark())));
     return new Sync(parts);
@@ -323,7 +323,7 @@ public final class CrashModel implements Closeable {
   }
 
   private void finish(Sync sync, boolean succeeds) throws IOException {
-    settle();
+    resolvePendingChange();
     for (Part part : sync.parts) {
       switch (part) {
         case Entries(long mark) -> entries.commit(succeeds ? mark : 0);
@@ -361,7 +361,7 @@ public final class CrashModel implements Closeable {
    * remains is durable. No program may be using the files.
    */
   public void losePower(RandomGenerator random, boolean losesAll) throws IOException {
-    settle();
+    resolvePendingChange();
     try {
       for (UnsyncedFile file : files.values()) {
         file.losePower(random, losesAll, order);

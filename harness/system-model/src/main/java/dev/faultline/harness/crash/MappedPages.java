@@ -131,9 +131,9 @@ final class MappedPages {
         int tracked = (int) Math.min(BLOCK_BYTES, range.upperEndpoint() - at);
         int length = Math.clamp(size - at, 0, tracked);
         holeEnd = holeEnd < at ? file.skipHole(at) : holeEnd;
-        byte[] now = holeEnd < at + length ? file.readAt(at, length) : ZEROS;
+        byte[] current = holeEnd < at + length ? file.readAt(at, length) : ZEROS;
         byte[] synced = snapshot.getOrDefault(at / BLOCK_BYTES, ZEROS);
-        if (!Arrays.equals(now, 0, length, synced, 0, tracked)
+        if (!Arrays.equals(current, 0, length, synced, 0, tracked)
             && (losesAll || random.nextBoolean())) {
           file.seek(at);
           file.write(synced, 0, length);

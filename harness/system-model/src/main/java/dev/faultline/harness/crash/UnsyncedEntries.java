@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * and XFS behave; POSIX guarantees less.
  *
  * <p>A change is announced before it is attempted, because a removed file must be backed up first.
- * {@link #settle} then finds out from the file system whether the attempt succeeded.
+ * {@link #resolveAttempt} then finds out from the file system whether the attempt succeeded.
  */
 final class UnsyncedEntries {
 
@@ -31,7 +31,7 @@ final class UnsyncedEntries {
   private static final long NO_INODE = -1;
 
   /** The attributes that are restored when the removal of a directory is undone. */
-  private static final String OWNER = "unix:uid,gid,mode";
+  private static final String OWNER_ATTRIBUTES = "unix:uid,gid,mode";
 
   private sealed interface Change {
     /** Returns the paths that the change affects. */
@@ -105,7 +105,7 @@ final class UnsyncedEntries {
 
   private Removal removal(Path path, boolean isReplaced) throws IOException {
     return Files.isDirectory(path, NOFOLLOW_LINKS)
-        ? new Removal(List.of(path), null, Files.readAttributes(path, OWNER), isReplaced)
+        ? new Removal(List.of(path), null, Files.readAttributes(path, OWNER_ATTRIBUTES), isReplaced)
         : new Removal(List.of(path), Files.createLink(newBackup(), path), Map.of(), isReplaced);
   }
 
@@ -114,7 +114,7 @@ final class UnsyncedEntries {
   }
 
   /** Logs the announced operation if it has taken place, and otherwise forgets it. */
-  void settle() throws IOException {
+  void resolveAttempt() throws IOException {
     Attempt last = attempt;
     if (last == null) {
       return;
@@ -205,8 +205,8 @@ final class UnsyncedEntries {
   /** Undoes a random number of the newest changes, or all of them if {@code losesAll} is set. */
   void losePower(RandomGenerator random, boolean losesAll) throws IOException {
     if (!log.isEmpty()) {
-      int kept = losesAll || random.nextBoolean() ? 0 : random.nextInt(log.size() + 1);
-      for (Change change : log.subList(atomicPrefix(kept), log.size()).reversed()) {
+      int survivingCount = losesAll || random.nextBoolean() ? 0 : random.nextInt(log.size() + 1);
+      for (Change change : log.subList(atomicPrefix(survivingCount), log.size()).reversed()) {
         if (change.names().stream().allMatch(UnsyncedEntries::hasRealParent)) {
           undo(change);
         }
@@ -249,9 +249,9 @@ final class UnsyncedEntries {
       }
       case Rename rename -> {
         if (rename.isExchange && exists(first) && exists(last)) {
-          Path aside = Files.move(first, newBackup(), ATOMIC_MOVE);
+          Path temporary = Files.move(first, newBackup(), ATOMIC_MOVE);
           Files.move(last, first, ATOMIC_MOVE);
-          Files.move(aside, last, ATOMIC_MOVE);
+          Files.move(temporary, last, ATOMIC_MOVE);
         } else if (!rename.isExchange && exists(last)) {
           FileTree.delete(first); // RENAME_WHITEOUT leaves a device there.
           Files.move(last, first, ATOMIC_MOVE);

@@ -45,7 +45,7 @@ final class UnsyncedFile {
   private final DataFile file;
   private final List<UnsyncedWrite> log = new ArrayList<>();
   private long logBytes;
-  private long nextNumber;
+  private long nextSequence;
 
   /**
    * By block number. Undoing an older write can damage these blocks, so they are then rewritten.
@@ -102,27 +102,27 @@ final class UnsyncedFile {
     for (Map.Entry<Long, byte[]> block : dirtied.entrySet()) {
       long start = block.getKey() * BLOCK_BYTES;
       List<UnsyncedWrite.Extent> older = List.of(new UnsyncedWrite.Extent(start, block.getValue()));
-      append(new UnsyncedWrite(nextNumber, start, start + BLOCK_BYTES, false, size(), older));
+      append(new UnsyncedWrite(nextSequence, start, start + BLOCK_BYTES, false, size(), older));
     }
     dirtied.clear();
-    UnsyncedWrite write = UnsyncedWrite.save(nextNumber, file, from, to, isResize, MAX_LOG_BYTES);
+    UnsyncedWrite write = UnsyncedWrite.save(nextSequence, file, from, to, isResize, MAX_LOG_BYTES);
     if (write != null) {
       append(write);
     } else {
-      commitBefore(nextNumber);
+      commitBefore(nextSequence);
       if (isResize && mapped != null) {
         mapped.truncate(from);
       }
     }
     while (!log.isEmpty() && logBytes + (long) syncedBlocks.size() * BLOCK_BYTES > MAX_LOG_BYTES) {
-      commitBefore(log.get(log.size() / 2).number() + 1);
+      commitBefore(log.get(log.size() / 2).sequence() + 1);
     }
   }
 
   private void append(UnsyncedWrite write) {
     log.add(write);
     logBytes += write.memoryBytes();
-    nextNumber++;
+    nextSequence++;
   }
 
   /** Notes that a range is about to get a shared, writable memory mapping. */
@@ -144,7 +144,7 @@ final class UnsyncedFile {
 
   /** Returns the position of the end of the log, for {@link #sync}. */
   long mark() {
-    return nextNumber;
+    return nextSequence;
   }
 
   /** Commits the changes before position {@code mark}, and the current contents of all mappings. */
@@ -166,14 +166,14 @@ final class UnsyncedFile {
     long end = alignUp(to);
     for (int i = log.size() - 1; i >= 0; i--) {
       if (log.get(i).isResize()) {
-        commitBefore(log.get(i).number() + 1);
+        commitBefore(log.get(i).sequence() + 1);
         break;
       }
     }
     if (isLogWithin(start, end)) {
-      commitBefore(nextNumber);
+      commitBefore(nextSequence);
     } else {
-      keepBlocks(start, end);
+      saveSyncedBlocks(start, end);
     }
     failedSize = null;
     if (mapped != null) {
@@ -186,7 +186,7 @@ final class UnsyncedFile {
   }
 
   /** Moves the changed blocks of a range out of the undo log, into {@link #syncedBlocks}. */
-  private void keepBlocks(long start, long end) throws IOException {
+  private void saveSyncedBlocks(long start, long end) throws IOException {
     Set<Long> blocks =
         new TreeSet<>(syncedBlocks.subMap(start / BLOCK_BYTES, end / BLOCK_BYTES).keySet());
     long limit = Math.min(end, size());
@@ -197,7 +197,7 @@ final class UnsyncedFile {
       }
     }
     for (long block : blocks) {
-      syncedBlocks.put(block, new SyncedBlock(nextNumber, file.readBlock(block)));
+      syncedBlocks.put(block, new SyncedBlock(nextSequence, file.readBlock(block)));
     }
     log.removeIf(write -> isWithin(write, start, end));
     logBytes = log.stream().mapToLong(UnsyncedWrite::memoryBytes).sum();
@@ -213,7 +213,7 @@ final class UnsyncedFile {
 
   private void commitBefore(long mark) {
     int count = 0;
-    for (; count < log.size() && log.get(count).number() < mark; count++) {
+    for (; count < log.size() && log.get(count).sequence() < mark; count++) {
       UnsyncedWrite write = log.get(count);
       logBytes -= write.memoryBytes();
       if (mapped != null && write.isTruncation()) {
@@ -221,7 +221,7 @@ final class UnsyncedFile {
       }
     }
     log.subList(0, count).clear();
-    long oldest = log.isEmpty() ? nextNumber : log.getFirst().number();
+    long oldest = log.isEmpty() ? nextSequence : log.getFirst().sequence();
     syncedBlocks.values().removeIf(block -> block.mark <= oldest);
   }
 
@@ -258,13 +258,13 @@ final class UnsyncedFile {
     }
     // Roll the file back to read what is on the disk, and then forward again.
     undo(log);
-    restoreSyncedBlocks(log.getFirst().number());
+    restoreSyncedBlocks(log.getFirst().sequence());
     failedSize = failedSize == null ? size() : failedSize;
     for (long block : cached.keySet()) {
       failedBlocks.putIfAbsent(block, Arrays.copyOf(file.readBlock(block), BLOCK_BYTES));
     }
     writeBlocks(cached, size);
-    commitBefore(nextNumber);
+    commitBefore(nextSequence);
   }
 
   // Power loss.
@@ -276,11 +276,11 @@ final class UnsyncedFile {
    */
   void losePower(RandomGenerator random, boolean losesAll, WritebackOrder order)
       throws IOException {
-    int kept =
+    int survivingCount =
         log.isEmpty() || losesAll || random.nextBoolean() ? 0 : random.nextInt(log.size() + 1);
-    List<UnsyncedWrite> lost = log.subList(kept, log.size());
+    List<UnsyncedWrite> lost = log.subList(survivingCount, log.size());
     if (!lost.isEmpty()) {
-      Map<Long, byte[]> overtaking =
+      Map<Long, byte[]> outOfOrderBlocks =
           order == WritebackOrder.ANY_ORDER && !losesAll ? pickBlocks(lost, random) : Map.of();
       undo(lost.subList(1, lost.size()));
       if (losesAll) {
@@ -288,8 +288,8 @@ final class UnsyncedFile {
       } else {
         lost.getFirst().tear(file, random, lost.getFirst().atomicBytes());
       }
-      restoreSyncedBlocks(lost.getFirst().number());
-      writeBlocks(overtaking, size());
+      restoreSyncedBlocks(lost.getFirst().sequence());
+      writeBlocks(outOfOrderBlocks, size());
     }
     if (mapped != null) {
       mapped.losePower(random, losesAll);

@@ -13,15 +13,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The undo record of one write or resize that has not been synced.
  *
- * @param number its position among all changes to the file
+ * @param sequence its position among all changes to the file
  * @param from the start of the changed range
  * @param to the end of the changed range, exclusive
  * @param isResize whether the change is a truncate(2), which is atomic
- * @param before the previous contents of the range. If it {@linkplain #reachesEnd reaches the end}
- *     of the file, runs of zeros are left out, because servers truncate large preallocated files.
+ * @param oldContents the previous contents of the range. If it {@linkplain #reachesEnd reaches the
+ *     end} of the file, runs of zeros are left out, because servers truncate large preallocated
+ *     files.
  */
 record UnsyncedWrite(
-    long number, long from, long to, boolean isResize, long sizeBefore, List<Extent> before) {
+    long sequence,
+    long from,
+    long to,
+    boolean isResize,
+    long sizeBefore,
+    List<Extent> oldContents) {
 
   private static final int EXTENT_BYTES = 1 << 16;
   private static final byte[] ZEROS = new byte[EXTENT_BYTES];
@@ -38,12 +44,12 @@ record UnsyncedWrite(
    * maxBytes} of memory.
    */
   static @Nullable UnsyncedWrite save(
-      long number, DataFile file, long from, long to, boolean isResize, long maxBytes)
+      long sequence, DataFile file, long from, long to, boolean isResize, long maxBytes)
       throws IOException {
     long size = file.length();
     boolean skipsZeros = to >= size;
     long end = Math.min(to, size);
-    List<Extent> before = new ArrayList<>(0);
+    List<Extent> oldContents = new ArrayList<>(0);
     long saved = 0;
     for (long at = from; at < end; ) {
       at = skipsZeros && end - at > EXTENT_BYTES ? file.skipHole(at) : at;
@@ -52,7 +58,7 @@ record UnsyncedWrite(
         break;
       }
       if (!skipsZeros || !Arrays.equals(bytes, 0, bytes.length, ZEROS, 0, bytes.length)) {
-        before.add(new Extent(at, bytes));
+        oldContents.add(new Extent(at, bytes));
         saved += bytes.length;
         if (saved > maxBytes) {
           return null;
@@ -60,7 +66,7 @@ record UnsyncedWrite(
       }
       at += bytes.length;
     }
-    return new UnsyncedWrite(number, from, to, isResize, size, before);
+    return new UnsyncedWrite(sequence, from, to, isResize, size, oldContents);
   }
 
   /** Returns whether the change covered the end of the file, or lay beyond it. */
@@ -74,7 +80,7 @@ record UnsyncedWrite(
 
   long memoryBytes() {
     long bytes = OVERHEAD_BYTES;
-    for (Extent extent : before) {
+    for (Extent extent : oldContents) {
       bytes += extent.bytes.length;
     }
     return bytes;
@@ -114,7 +120,7 @@ record UnsyncedWrite(
     if (reachesEnd() && start < file.length()) {
       file.setLength(start); // Restores the zeros that were not saved.
     }
-    for (Extent extent : before) {
+    for (Extent extent : oldContents) {
       int skipped = Math.clamp(start - extent.position, 0, extent.bytes.length);
       file.seek(extent.position + skipped);
       file.write(extent.bytes, skipped, extent.bytes.length - skipped);

@@ -17,7 +17,7 @@ public record BlockingTasks(Scheduler scheduler, Executor executor) {
 
   /** Closes a resource; may block. */
   @FunctionalInterface
-  public interface Closing<R> {
+  public interface Closer<R> {
 
     /** Closes {@code resource}. */
     void close(R resource) throws Exception;
@@ -45,17 +45,18 @@ public record BlockingTasks(Scheduler scheduler, Executor executor) {
    * or closing failed.
    */
   public <R, T> CompletionStage<T> using(
-      Callable<R> open, Function<R, CompletionStage<T>> use, Closing<R> closing) {
+      Callable<R> open, Function<R, CompletionStage<T>> use, Closer<R> closer) {
     return call(open)
         .thenCompose(resource -> {
-          CompletionStage<T> used = CompletableFuture.completedFuture(resource).thenCompose(use);
-          return used.handle((unused, unused2) ->
+          CompletionStage<T> result = CompletableFuture.completedFuture(resource).thenCompose(use);
+          return result
+              .handle((unused, unused2) ->
                   call(() -> {
-                    closing.close(resource);
+                    closer.close(resource);
                     return resource;
                   }))
               .thenCompose(closed -> closed)
-              .thenCompose(unused -> used);
+              .thenCompose(unused -> result);
         });
   }
 }

@@ -26,22 +26,22 @@ import org.HdrHistogram.Histogram;
 public final class RealScheduler implements Scheduler, AutoCloseable {
 
   private static final long HEARTBEAT_NANOS = Duration.ofMillis(10).toNanos();
-  private static final long LATEST_NANOS = Duration.ofHours(1).toNanos();
+  private static final long MAX_LATENESS_NANOS = Duration.ofHours(1).toNanos();
 
   private final long originNanos = System.nanoTime();
   private final Queue<Runnable> posted = new ConcurrentLinkedQueue<>();
   private final TimerHeap timers = new TimerHeap();
 
   /** How late timers fired, in nanoseconds. Written by the loop, read by any thread. */
-  private volatile Histogram lateness = nothingLate();
+  private volatile Histogram lateness = newHistogram();
 
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final Consumer<Throwable> defects;
+  private final Consumer<Throwable> errorHandler;
   private final Thread thread;
-  private volatile boolean asleep;
+  private volatile boolean parked;
 
-  private RealScheduler(String name, Consumer<Throwable> defects) {
-    this.defects = defects;
+  private RealScheduler(String name, Consumer<Throwable> errorHandler) {
+    this.errorHandler = errorHandler;
     this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::loop);
   }
 
@@ -49,10 +49,10 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
    * Starts a loop whose clock begins at zero now.
    *
    * @param name the name of its thread
-   * @param defects called on the loop with every exception that a task throws
+   * @param errorHandler called on the loop with every exception that a task throws
    */
-  public static RealScheduler start(String name, Consumer<Throwable> defects) {
-    RealScheduler scheduler = new RealScheduler(name, defects);
+  public static RealScheduler start(String name, Consumer<Throwable> errorHandler) {
+    RealScheduler scheduler = new RealScheduler(name, errorHandler);
     scheduler.thread.start();
     return scheduler;
   }
@@ -80,7 +80,7 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
   @Override
   public void post(Runnable task) {
     posted.add(task);
-    if (asleep) {
+    if (parked) {
       LockSupport.unpark(thread);
     }
   }
@@ -91,19 +91,19 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
   }
 
   /** Resets the lateness statistics. Safe from any thread. */
-  public void forgetLateness() {
-    lateness = nothingLate();
+  public void resetLateness() {
+    lateness = newHistogram();
   }
 
-  private static Histogram nothingLate() {
-    return new AtomicHistogram(LATEST_NANOS, 2);
+  private static Histogram newHistogram() {
+    return new AtomicHistogram(MAX_LATENESS_NANOS, 2);
   }
 
   /** Returns the lateness statistics since the start or the last reset. */
   public LoopLateness lateness() {
-    Histogram soFar = lateness.copy();
+    Histogram snapshot = lateness.copy();
     return new LoopLateness(
-        soFar.getTotalCount(), soFar.getValueAtPercentile(99), soFar.getMaxValue());
+        snapshot.getTotalCount(), snapshot.getValueAtPercentile(99), snapshot.getMaxValue());
   }
 
   /**
@@ -121,7 +121,7 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
   }
 
   private void loop() {
-    beat();
+    scheduleHeartbeat();
     while (!closed.get()) {
       // The order of these three lines guarantees that posts precede timers: every task posted
       // before "now" runs before any timer that was due by then.
@@ -153,7 +153,7 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
     for (TimerHeap.Entry due;
         !closed.get() && (due = timers.pollDue(timeNanos)) != null;
         any = true) {
-      lateness.recordValue(Math.clamp(nowNanos() - due.dueNanos, 0, LATEST_NANOS));
+      lateness.recordValue(Math.clamp(nowNanos() - due.dueNanos, 0, MAX_LATENESS_NANOS));
       run(due.task);
     }
     return any;
@@ -162,11 +162,11 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
   private void sleepUntilNextTimer() {
     TimerHeap.Entry first = timers.first();
     long nanos = first == null ? HEARTBEAT_NANOS : first.dueNanos - nowNanos();
-    asleep = true;
+    parked = true;
     if (nanos > 0 && posted.isEmpty()) {
       LockSupport.parkNanos(this, nanos);
     }
-    asleep = false;
+    parked = false;
   }
 
   // The run must continue after any error in a task, because active faults still have to be healed.
@@ -175,12 +175,12 @@ public final class RealScheduler implements Scheduler, AutoCloseable {
     try {
       task.run();
     } catch (Throwable thrown) {
-      defects.accept(thrown);
+      errorHandler.accept(thrown);
     }
   }
 
-  private void beat() {
-    timers.add(nowNanos() + HEARTBEAT_NANOS, this::beat);
+  private void scheduleHeartbeat() {
+    timers.add(nowNanos() + HEARTBEAT_NANOS, this::scheduleHeartbeat);
   }
 
   /**

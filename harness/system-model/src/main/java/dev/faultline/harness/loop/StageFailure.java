@@ -43,13 +43,13 @@ public final class StageFailure {
    * reset connection is a response, from the peer or the near end of the path, and so does not show
    * that the path is silent.
    */
-  public static boolean isSilence(@Nullable Throwable failure) {
+  public static boolean isTimeout(@Nullable Throwable failure) {
     Throwable cause = failure == null ? null : cause(failure);
     return cause instanceof TimeoutException || cause instanceof SocketTimeoutException;
   }
 
   /** Returns a human-readable message for the unwrapped cause of {@code failure}. */
-  public static String words(Throwable failure) {
+  public static String message(Throwable failure) {
     Throwable cause = cause(failure);
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }

@@ -17,96 +17,107 @@ public final class TimedCall<T> {
 
   /** The callback for a call's result. */
   @FunctionalInterface
-  public interface Answer<T> {
+  public interface Callback<T> {
 
     /** Receives the result or the failure; {@code error} is null if the call succeeded. */
-    void take(@Nullable T value, @Nullable Throwable error);
+    void complete(@Nullable T value, @Nullable Throwable error);
   }
 
-  private final Answer<T> answer;
-  private final Consumer<T> late;
+  private final Callback<T> callback;
+  private final Consumer<T> onLateResult;
   private final Scheduler.Timer deadline;
-  private boolean over;
+  private boolean finished;
 
   private TimedCall(
-      Scheduler scheduler, Duration patience, String overdue, Answer<T> answer, Consumer<T> late) {
-    this.answer = answer;
-    this.late = late;
+      Scheduler scheduler,
+      Duration timeout,
+      String timeoutMessage,
+      Callback<T> callback,
+      Consumer<T> onLateResult) {
+    this.callback = callback;
+    this.onLateResult = onLateResult;
     this.deadline =
         scheduler.after(
-            patience.toNanos(),
-            () -> take(null, new OverdueException(overdue + patience.toMillis() + " ms")));
+            timeout.toNanos(),
+            () ->
+                complete(null, new OverdueException(timeoutMessage + timeout.toMillis() + " ms")));
   }
 
   /**
    * Starts a call.
    *
-   * @param overdue the start of the message of the {@link OverdueException} raised after {@code
-   *     patience}; the duration is appended
+   * @param timeoutMessage the start of the message of the {@link OverdueException} raised after
+   *     {@code timeout}; the duration is appended
    * @param call starts the call; an exception that it throws is delivered as the failure
-   * @param late receives a result that arrives after the call has timed out or been abandoned
+   * @param onLateResult receives a result that arrives after the call has timed out or been
+   *     abandoned
    */
   @SuppressWarnings("CatchThrowable") // A plug-in may throw anything.
-  public static <T> TimedCall<T> begin(
+  public static <T> TimedCall<T> start(
       Scheduler scheduler,
-      Duration patience,
-      String overdue,
+      Duration timeout,
+      String timeoutMessage,
       Supplier<CompletionStage<T>> call,
-      Answer<T> answer,
-      Consumer<T> late) {
-    TimedCall<T> begun = new TimedCall<>(scheduler, patience, overdue, answer, late);
+      Callback<T> callback,
+      Consumer<T> onLateResult) {
+    TimedCall<T> timedCall =
+        new TimedCall<>(scheduler, timeout, timeoutMessage, callback, onLateResult);
     try {
-      call.get().whenComplete((value, error) -> scheduler.post(() -> begun.take(value, error)));
+      call.get()
+          .whenComplete((value, error) -> scheduler.post(() -> timedCall.complete(value, error)));
     } catch (Throwable thrown) {
-      scheduler.post(() -> begun.take(null, thrown));
+      scheduler.post(() -> timedCall.complete(null, thrown));
     }
-    return begun;
+    return timedCall;
   }
 
   /** Starts a call whose late result needs no cleanup and is ignored. */
-  public static <T> void begin(
+  public static <T> void start(
       Scheduler scheduler,
-      Duration patience,
-      String overdue,
+      Duration timeout,
+      String timeoutMessage,
       Supplier<CompletionStage<T>> call,
-      Answer<T> answer) {
-    begin(scheduler, patience, overdue, call, answer, unused -> {});
+      Callback<T> callback) {
+    start(scheduler, timeout, timeoutMessage, call, callback, unused -> {});
   }
 
   /**
-   * Starts a call and returns a stage for its result. After {@code patience}, the stage fails with
-   * an {@link OverdueException} saying that {@code what} took too long.
+   * Starts a call and returns a stage for its result. After {@code timeout}, the stage fails with
+   * an {@link OverdueException} saying that {@code description} took too long.
    */
-  public static <T> CompletableFuture<T> within(
-      Scheduler scheduler, Duration patience, String what, Supplier<CompletionStage<T>> call) {
-    CompletableFuture<T> inTime = new CompletableFuture<>();
-    begin(
+  public static <T> CompletableFuture<T> withTimeout(
+      Scheduler scheduler,
+      Duration timeout,
+      String description,
+      Supplier<CompletionStage<T>> call) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    start(
         scheduler,
-        patience,
-        what + " took longer than ",
+        timeout,
+        description + " took longer than ",
         call,
         (value, error) -> {
           if (error != null) {
-            inTime.completeExceptionally(error);
+            result.completeExceptionally(error);
           } else {
-            inTime.complete(value);
+            result.complete(value);
           }
         });
-    return inTime;
+    return result;
   }
 
   /** Abandons the call. A result that arrives afterwards is treated as late. */
-  public void giveUp() {
-    over = true;
+  public void abandon() {
+    finished = true;
     deadline.cancel();
   }
 
-  private void take(@Nullable T value, @Nullable Throwable error) {
-    if (!over) {
-      giveUp();
-      answer.take(value, error);
+  private void complete(@Nullable T value, @Nullable Throwable error) {
+    if (!finished) {
+      abandon();
+      callback.complete(value, error);
     } else if (value != null) {
-      late.accept(value);
+      onLateResult.accept(value);
     }
   }
 

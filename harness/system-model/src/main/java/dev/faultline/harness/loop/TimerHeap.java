@@ -11,7 +11,7 @@ final class TimerHeap {
     final long dueNanos;
     final Runnable task;
     final boolean isForAnyThread;
-    private final long order = made++;
+    private final long sequence = nextSequence++;
 
     private Entry(long dueNanos, Runnable task, boolean isForAnyThread) {
       this.dueNanos = dueNanos;
@@ -31,13 +31,13 @@ final class TimerHeap {
     @Override
     public int compareTo(Entry other) {
       return dueNanos == other.dueNanos
-          ? Long.compare(order, other.order)
+          ? Long.compare(sequence, other.sequence)
           : Long.compare(dueNanos, other.dueNanos);
     }
   }
 
   private final PriorityQueue<Entry> entries = new PriorityQueue<>();
-  private long made;
+  private long nextSequence;
 
   Entry add(long dueNanos, Runnable task) {
     return add(dueNanos, task, /* isForAnyThread= */ false);

@@ -22,10 +22,10 @@ public final class VirtualScheduler implements Scheduler {
   private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
 
   /** The thread that is running the loop. */
-  private volatile @Nullable Thread runner;
+  private volatile @Nullable Thread loopThread;
 
   /** Threads that were abandoned while stuck in a task. Their further calls are rejected. */
-  private volatile List<Thread> lost = List.of();
+  private volatile List<Thread> abandonedThreads = List.of();
 
   private long nowNanos;
   private long events;
@@ -35,23 +35,23 @@ public final class VirtualScheduler implements Scheduler {
 
   @Override
   public long nowNanos() {
-    refuseLost();
+    rejectAbandonedThread();
     return nowNanos;
   }
 
   @Override
   public Timer at(long timeNanos, Runnable task) {
-    refuseLost();
-    takePosted(); // Posted tasks were scheduled earlier.
+    rejectAbandonedThread();
+    drainPosted(); // Posted tasks were scheduled earlier.
     return tasks.add(Math.max(timeNanos, nowNanos), task);
   }
 
   @Override
   public void post(Runnable task) {
-    if (Thread.currentThread() == runner) {
+    if (Thread.currentThread() == loopThread) {
       var unused = at(nowNanos, task);
     } else {
-      refuseLost();
+      rejectAbandonedThread();
       posted.add(task);
     }
   }
@@ -60,14 +60,14 @@ public final class VirtualScheduler implements Scheduler {
    * Abandons {@code thread}, which is stuck in a task, so that another thread can run the loop. If
    * the stuck thread does continue, its next call to this scheduler throws.
    */
-  void goOnWithout(Thread thread) {
-    List<Thread> all = new ArrayList<>(lost);
+  void abandonThread(Thread thread) {
+    List<Thread> all = new ArrayList<>(abandonedThreads);
     all.add(thread);
-    lost = List.copyOf(all);
+    abandonedThreads = List.copyOf(all);
   }
 
-  private void refuseLost() {
-    if (!lost.isEmpty() && lost.contains(Thread.currentThread())) {
+  private void rejectAbandonedThread() {
+    if (!abandonedThreads.isEmpty() && abandonedThreads.contains(Thread.currentThread())) {
       throw new IllegalStateException("the event loop is now run by another thread");
     }
   }
@@ -89,8 +89,8 @@ public final class VirtualScheduler implements Scheduler {
 
     @Override
     public Timer at(long timeNanos, Runnable task) {
-      refuseLost();
-      takePosted();
+      rejectAbandonedThread();
+      drainPosted();
       return tasks.add(Math.max(timeNanos, nowNanos), task, /* isForAnyThread= */ true);
     }
 
@@ -106,7 +106,7 @@ public final class VirtualScheduler implements Scheduler {
    * handoff between two tasks.
    */
   public boolean runNextForAnyThread() {
-    takePosted();
+    drainPosted();
     TimerHeap.Entry next = tasks.first();
     return next != null && next.isForAnyThread && runNext();
   }
@@ -115,17 +115,17 @@ public final class VirtualScheduler implements Scheduler {
    * Advances time within the current task, to model work that takes time. Time does not advance
    * beyond the due time of the next task.
    */
-  public void pass(long nanos) {
-    takePosted();
+  public void advance(long nanos) {
+    drainPosted();
     TimerHeap.Entry next = tasks.first();
-    long passedNanos = nowNanos + nanos;
+    long targetNanos = nowNanos + nanos;
     nowNanos =
-        next == null ? passedNanos : Math.max(nowNanos, Math.min(passedNanos, next.dueNanos));
+        next == null ? targetNanos : Math.max(nowNanos, Math.min(targetNanos, next.dueNanos));
   }
 
   /** Returns whether another task is due now. */
   public boolean isTaskDue() {
-    takePosted();
+    drainPosted();
     TimerHeap.Entry next = tasks.first();
     return next != null && next.dueNanos <= nowNanos;
   }
@@ -157,11 +157,11 @@ public final class VirtualScheduler implements Scheduler {
   }
 
   private boolean runNextBefore(long lastNanos) {
-    refuseLost();
-    if (runner != Thread.currentThread()) {
-      runner = Thread.currentThread();
+    rejectAbandonedThread();
+    if (loopThread != Thread.currentThread()) {
+      loopThread = Thread.currentThread();
     }
-    takePosted();
+    drainPosted();
     TimerHeap.Entry due = tasks.pollDue(lastNanos);
     if (due == null) {
       return false;
@@ -172,7 +172,7 @@ public final class VirtualScheduler implements Scheduler {
     return true;
   }
 
-  private void takePosted() {
+  private void drainPosted() {
     for (Runnable task; (task = posted.poll()) != null; ) {
       tasks.add(nowNanos, task);
     }

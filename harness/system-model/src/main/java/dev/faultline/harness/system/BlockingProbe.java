@@ -11,20 +11,20 @@ public final class BlockingProbe {
   private BlockingProbe() {}
 
   /**
-   * Runs {@code question} asynchronously. The stage completes with its result, or exceptionally
-   * with the exception that it throws.
+   * Runs {@code query} asynchronously. The stage completes with its result, or exceptionally with
+   * the exception that it throws.
    */
-  public static <T> CompletionStage<T> ask(Callable<T> question) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
+  public static <T> CompletionStage<T> ask(Callable<T> query) {
+    CompletableFuture<T> result = new CompletableFuture<>();
     Thread.ofVirtual()
         .name("node-probe")
         .start(() -> {
           try {
-            answer.complete(question.call());
+            result.complete(query.call());
           } catch (Exception e) {
-            answer.completeExceptionally(new CompletionException(e));
+            result.completeExceptionally(new CompletionException(e));
           }
         });
-    return answer;
+    return result;
   }
 }

@@ -39,7 +39,7 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
   private static final String SUCCESS = "HTTP/\\S+ 2\\d\\d(\\s.*)?";
 
   /** The status line of a response, and the round-trip time. */
-  private record Answer(String status, long nanos) {}
+  private record Response(String status, long nanos) {}
 
   /** Returns whether this is {@link #NONE}, with or without TLS. */
   public boolean isNone() {
@@ -71,11 +71,12 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
                 connect(client, deadline(timeout)).close();
                 return true;
               }
-              InetSocketAddress asked = metrics.orElse(client);
-              String status = ask(asked, 0, timeout, metrics.isPresent() ? null : tls).status();
+              InetSocketAddress target = metrics.orElse(client);
+              String status =
+                  sendRequest(target, 0, timeout, metrics.isPresent() ? null : tls).status();
               if (!status.matches(SUCCESS)) {
                 throw new IOException(
-                    NodeAddresses.text(asked) + path + " answers '" + status + "'");
+                    NodeAddresses.text(target) + path + " answers '" + status + "'");
               }
               return true;
             })
@@ -90,33 +91,37 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
    * @param payloadBytes the amount of padding to send; at most 500,000
    */
   public CompletionStage<Long> probe(InetSocketAddress peer, int payloadBytes, Duration timeout) {
-    return BlockingProbe.ask(() -> ask(peer, payloadBytes, timeout, tls).nanos());
+    return BlockingProbe.ask(() -> sendRequest(peer, payloadBytes, timeout, tls).nanos());
   }
 
-  private Answer ask(
-      InetSocketAddress address, int payloadBytes, Duration timeout, @Nullable SSLContext with)
+  private Response sendRequest(
+      InetSocketAddress address,
+      int payloadBytes,
+      Duration timeout,
+      @Nullable SSLContext tlsContext)
       throws IOException {
     long deadlineNanos = deadline(timeout);
     try (Socket connection = connect(address, deadlineNanos)) {
       connection.setSoTimeout(remainingMillis(deadlineNanos));
-      if (with == null) {
-        return ask(connection, address, payloadBytes);
+      if (tlsContext == null) {
+        return sendRequest(connection, address, payloadBytes);
       }
-      try (TlsConnection secured = TlsConnection.over(connection, with)) {
+      try (TlsConnection secured = TlsConnection.handshake(connection, tlsContext)) {
         connection.setSoTimeout(remainingMillis(deadlineNanos));
-        Answer answer = ask(secured.socket(), address, payloadBytes);
-        return new Answer(answer.status(), Math.max(secured.handshakeNanos(), answer.nanos()));
+        Response response = sendRequest(secured.socket(), address, payloadBytes);
+        return new Response(
+            response.status(), Math.max(secured.handshakeNanos(), response.nanos()));
       }
     }
   }
 
-  private Answer ask(Socket connection, InetSocketAddress address, int payloadBytes)
+  private Response sendRequest(Socket connection, InetSocketAddress address, int payloadBytes)
       throws IOException {
     long sentNanos = System.nanoTime();
     connection.getOutputStream().write(request(address, payloadBytes));
     if (path == null) {
       var unused = connection.getInputStream().read();
-      return new Answer("", System.nanoTime() - sentNanos);
+      return new Response("", System.nanoTime() - sentNanos);
     }
     // A status line is short and normally arrives at once. One that arrives byte by byte is treated
     // as no response: the socket timeout or the caller's deadline ends the wait.
@@ -127,7 +132,7 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
     if (status == null || !status.startsWith("HTTP/")) {
       throw new IOException("no HTTP answer from " + NodeAddresses.text(address));
     }
-    return new Answer(status, System.nanoTime() - sentNanos);
+    return new Response(status, System.nanoTime() - sentNanos);
   }
 
   /**

@@ -19,26 +19,29 @@ public final class InvariantViolationException extends RuntimeException {
    * Creates an exception from descriptions of the invariant and the violation, without structured
    * details.
    */
-  public InvariantViolationException(String promise, String breach) {
-    this(Promise.of(promise), breach, About.NOTHING);
+  public InvariantViolationException(String invariant, String violation) {
+    this(SafetyInvariant.of(invariant), violation, About.NOTHING);
   }
 
   /** Creates an exception with structured details but no supporting events. */
-  public InvariantViolationException(Promise promise, String breach, About seen) {
-    this(promise, breach, seen, List.of());
+  public InvariantViolationException(SafetyInvariant invariant, String violation, About subject) {
+    this(invariant, violation, subject, List.of());
   }
 
   /**
    * Creates an exception with structured details and supporting events.
    *
-   * @param breach a description of what was observed instead
-   * @param seen the nodes, terms, entries and key values that the check observed
+   * @param violation a description of what was observed instead
+   * @param subject the nodes, terms, entries and key values that the check observed
    * @param events the node events that prove the violation, as reported to {@link NodeWatch}
    */
   public InvariantViolationException(
-      Promise promise, String breach, About seen, List<? extends NodeEvent> events) {
-    super(promise.text() + ", but " + breach);
-    this.about = seen.withWhich(promise.word());
+      SafetyInvariant invariant,
+      String violation,
+      About subject,
+      List<? extends NodeEvent> events) {
+    super(invariant.text() + ", but " + violation);
+    this.about = subject.withWhich(invariant.word());
     this.events = List.copyOf(events);
   }
 

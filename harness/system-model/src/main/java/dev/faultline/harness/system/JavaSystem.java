@@ -35,7 +35,7 @@ import java.util.concurrent.CompletionStage;
  */
 public abstract class JavaSystem implements SystemUnderTest {
 
-  private static final List<String> SMALL_AND_SOON_READY =
+  private static final List<String> DEFAULT_JVM_ARGUMENTS =
       List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m");
 
   private final Class<?> program;
@@ -57,7 +57,7 @@ public abstract class JavaSystem implements SystemUnderTest {
 
   /** Returns the JVM options for a node. The default selects a small heap and a fast startup. */
   protected List<String> jvmArguments() {
-    return SMALL_AND_SOON_READY;
+    return DEFAULT_JVM_ARGUMENTS;
   }
 
   /** Returns the simple name of this class unless overridden. */
@@ -95,10 +95,10 @@ public abstract class JavaSystem implements SystemUnderTest {
    * plugin.
    */
   private String classPath() {
-    String ours = System.getProperty("java.class.path");
+    String jvmClassPath = System.getProperty("java.class.path");
     return JavaSystem.class.getClassLoader().equals(program.getClassLoader())
-        ? ours
-        : Plugins.placeOf(program) + File.pathSeparator + ours;
+        ? jvmClassPath
+        : Plugins.codeSourceOf(program) + File.pathSeparator + jvmClassPath;
   }
 
   /** Returns empty: a program on the class path has no container image. */

@@ -19,16 +19,17 @@ public record Launch(List<String> words, Map<String, String> environment) {
   }
 
   /** Returns a launch without additional environment variables. */
-  public static Launch of(List<String> words) {
-    return new Launch(words, Map.of());
+  public static Launch of(List<String> arguments) {
+    return new Launch(arguments, Map.of());
   }
 
   /**
-   * Returns a copy with the environment variables {@code more}, which replace any of the same name.
+   * Returns a copy with the environment variables {@code variables}, which replace any of the same
+   * name.
    */
-  public Launch with(Map<String, String> more) {
+  public Launch with(Map<String, String> variables) {
     Map<String, String> all = new LinkedHashMap<>(environment);
-    all.putAll(more);
+    all.putAll(variables);
     return new Launch(words, all);
   }
 }

@@ -19,41 +19,48 @@ public final class Leaders implements SystemUnderTest.StatusProbe {
 
   /** Queries whether a node is the leader. May block. */
   @FunctionalInterface
-  public interface Leadership {
+  public interface LeaderQuery {
     boolean leads(InetSocketAddress node) throws Exception;
   }
 
   private final SystemDriver driver;
   private final Map<String, InetSocketAddress> nodes;
-  private final Leadership leadership;
-  private final Map<String, CompletableFuture<NodeStatus>> asked = new ConcurrentHashMap<>();
+  private final LeaderQuery leadership;
+  private final Map<String, CompletableFuture<NodeStatus>> pendingQueries =
+      new ConcurrentHashMap<>();
 
   /**
-   * Creates a probe that queries {@code nodes} with {@code leadership}, using the class loader of
+   * Creates a probe that queries {@code nodes} with {@code leaderQuery}, using the class loader of
    * {@code driver} as the context class loader.
    */
-  public Leaders(SystemDriver driver, Map<String, InetSocketAddress> nodes, Leadership leadership) {
+  public Leaders(
+      SystemDriver driver, Map<String, InetSocketAddress> nodes, LeaderQuery leaderQuery) {
     this.driver = driver;
     this.nodes = nodes;
-    this.leadership = leadership;
+    this.leadership = leaderQuery;
   }
 
   /**
    * Returns whether {@code driver} overrides the default {@code leads} method of the interface
-   * {@code port}.
+   * {@code driverInterface}.
    */
-  static boolean areToldBy(SystemDriver driver, Class<? extends SystemDriver> port) {
-    return hasOwn(driver, port, "leads", InetSocketAddress.class);
+  static boolean overridesLeads(
+      SystemDriver driver, Class<? extends SystemDriver> driverInterface) {
+    return overridesMethod(driver, driverInterface, "leads", InetSocketAddress.class);
   }
 
   /**
    * Returns whether {@code driver} overrides the default method {@code name} of the interface
-   * {@code port}.
+   * {@code driverInterface}.
    */
-  static boolean hasOwn(
-      SystemDriver driver, Class<? extends SystemDriver> port, String name, Class<?>... takes) {
+  static boolean overridesMethod(
+      SystemDriver driver,
+      Class<? extends SystemDriver> driverInterface,
+      String name,
+      Class<?>... parameterTypes) {
     try {
-      return driver.getClass().getMethod(name, takes).getDeclaringClass() != port;
+      return driver.getClass().getMethod(name, parameterTypes).getDeclaringClass()
+          != driverInterface;
     } catch (NoSuchMethodException e) {
       throw new AssertionError(e);
     }
@@ -61,7 +68,7 @@ public final class Leaders implements SystemUnderTest.StatusProbe {
 
   @Override
   public CompletionStage<NodeStatus> status(String node, Duration timeout) {
-    return asked
+    return pendingQueries
         .compute(node, (unused, last) -> last != null && !last.isDone() ? last : ask(node))
         .copy()
         .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -71,7 +78,7 @@ public final class Leaders implements SystemUnderTest.StatusProbe {
     InetSocketAddress address = Objects.requireNonNull(nodes.get(node), node);
     return BlockingProbe.ask(
             () -> {
-              Plugins.showClassesOf(driver);
+              Plugins.useClassLoaderOf(driver);
               return NodeStatus.of(node, leadership.leads(address));
             })
         .toCompletableFuture();

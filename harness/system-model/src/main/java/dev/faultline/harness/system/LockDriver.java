@@ -43,10 +43,10 @@ public interface LockDriver extends StoreDriver {
   /**
    * Creates a lease through a node.
    *
-   * @param lasting how long the lease lasts without renewal
+   * @param ttl how long the lease lasts without renewal
    * @param timeout the timeout for each call
    */
-  Lease lease(InetSocketAddress node, Duration lasting, Duration timeout) throws Exception;
+  Lease lease(InetSocketAddress node, Duration ttl, Duration timeout) throws Exception;
 
   /**
    * Returns whether each holder of a lock receives a greater token than all earlier holders, so

@@ -75,7 +75,7 @@ public interface LogDriver extends SystemDriver {
   @Deprecated
   @Override
   default boolean tellsStatus() {
-    return Leaders.areToldBy(this, LogDriver.class);
+    return Leaders.overridesLeads(this, LogDriver.class);
   }
 
   @Override
@@ -90,6 +90,6 @@ public interface LogDriver extends SystemDriver {
             ? Set.of(LogOperation.class)
             : new LinkedHashSet<>(List.of(LogOperation.Assign.class, LogOperation.Step.class));
     return new BlockingClients<>(
-        this, new LogLibrary(this, timeout), operations, endpoints, timeout);
+        this, new LogDriverAdapter(this, timeout), operations, endpoints, timeout);
   }
 }

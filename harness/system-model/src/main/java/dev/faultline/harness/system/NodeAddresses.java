@@ -204,22 +204,22 @@ public record NodeAddresses(
   /**
    * Returns a copy with the client and metrics addresses as seen from outside the node.
    *
-   * @param clientsOf the client address of each node
-   * @param metricsOf this node's metrics address, if it serves metrics
+   * @param clientAddresses the client address of each node
+   * @param metricsAddress this node's metrics address, if it serves metrics
    */
   public NodeAddresses seenAt(
-      Map<String, InetSocketAddress> clientsOf, Optional<InetSocketAddress> metricsOf) {
-    InetSocketAddress own = clientsOf.getOrDefault(node, client);
+      Map<String, InetSocketAddress> clientAddresses, Optional<InetSocketAddress> metricsAddress) {
+    InetSocketAddress address = clientAddresses.getOrDefault(node, client);
     return new NodeAddresses(
         node,
-        own,
+        address,
         peer,
-        metricsOf.orElse(metrics),
-        own,
+        metricsAddress.orElse(metrics),
+        address,
         peers,
         socks,
         dataDirectory,
-        clientsOf,
+        clientAddresses,
         tls,
         morePorts,
         joins);
@@ -245,10 +245,10 @@ public record NodeAddresses(
 
   /** Returns the peer address that this node advertises to its peers. */
   public InetSocketAddress advertised() {
-    InetSocketAddress own = peers.get(node);
-    if (own == null) {
+    InetSocketAddress address = peers.get(node);
+    if (address == null) {
       throw new IllegalStateException(node + " is not a node of its cluster");
     }
-    return own;
+    return address;
   }
 }

@@ -16,11 +16,11 @@ public interface NodeEvent {
   /**
    * The node started or restarted.
    *
-   * @param life the incarnation number, starting at 1
+   * @param incarnation the incarnation number, starting at 1
    * @param repaired whether the previous incarnation ended because of a disk fault that has since
    *     been repaired
    */
-  record Began(long nanos, String node, int life, boolean repaired) implements NodeEvent {}
+  record Started(long nanos, String node, int incarnation, boolean repaired) implements NodeEvent {}
 
   /** The node crashed by throwing {@code cause}. */
   record Failed(long nanos, String node, Throwable cause) implements NodeEvent {}
@@ -34,19 +34,20 @@ public interface NodeEvent {
       implements NodeEvent {}
 
   /** A thread of an unmodified server ran until it blocked. */
-  record Ran(long nanos, String node, String thread) implements NodeEvent {}
+  record ThreadRan(long nanos, String node, String thread) implements NodeEvent {}
 
   /**
    * A thread of an unmodified server was preempted after running for too long.
    *
-   * @param place the method and line at which it was preempted
+   * @param location the method and line at which it was preempted
    */
-  record LostTurn(long nanos, String node, String thread, String place) implements NodeEvent {}
+  record Preempted(long nanos, String node, String thread, String location) implements NodeEvent {}
 
   /**
    * A system call by a thread of an unmodified program returned.
    *
    * @param call a human-readable description of the call and its result
    */
-  record Called(long nanos, String node, String thread, String call) implements NodeEvent {}
+  record SyscallReturned(long nanos, String node, String thread, String call)
+      implements NodeEvent {}
 }

@@ -12,7 +12,7 @@ public interface NodeWatch {
   NodeWatch NONE = unused -> {};
 
   /** Receives the next event. */
-  void happened(NodeEvent event);
+  void onEvent(NodeEvent event);
 
   /** Returns whether this listener needs an event for each system call and each thread switch. */
   default boolean observesThreads() {

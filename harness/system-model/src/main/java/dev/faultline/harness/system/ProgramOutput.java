@@ -107,29 +107,29 @@ public record ProgramOutput(Path directory) {
    * @param withHistories whether to also create the directory for the histories of test commands
    */
   public void create(boolean withHistories) throws IOException {
-    makeOpen(directory);
+    createWorldWritable(directory);
     if (withHistories) {
-      makeOpen(histories());
+      createWorldWritable(histories());
     }
   }
 
-  private static void makeOpen(Path made) throws IOException {
-    Files.createDirectories(made);
-    if (Files.getFileStore(made).supportsFileAttributeView("posix")) {
-      Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rwxrwxrwx"));
+  private static void createWorldWritable(Path path) throws IOException {
+    Files.createDirectories(path);
+    if (Files.getFileStore(path).supportsFileAttributeView("posix")) {
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwxrwx"));
     }
   }
 
   /**
    * Returns the environment variables for a node.
    *
-   * @param seenAt the directory's path as the node sees it, such as {@code /faultline} in a
+   * @param guestDirectory the directory's path as the node sees it, such as {@code /faultline} in a
    *     container
    */
-  public static Map<String, String> ofNode(String seenAt) {
+  public static Map<String, String> nodeEnvironment(String guestDirectory) {
     Map<String, String> variables = new LinkedHashMap<>();
-    variables.put(ASSERTIONS_VARIABLE, seenAt + "/" + AssertionReader.FILE);
-    variables.put(DIRECTORY_VARIABLE, seenAt);
+    variables.put(ASSERTIONS_VARIABLE, guestDirectory + "/" + AssertionReader.FILE);
+    variables.put(DIRECTORY_VARIABLE, guestDirectory);
     return variables;
   }
 
@@ -150,13 +150,13 @@ public record ProgramOutput(Path directory) {
   /**
    * Returns the environment variables for a test command.
    *
-   * @param seenAt the directory's path as the command sees it
+   * @param guestDirectory the directory's path as the command sees it
    * @param execution distinguishes this execution from all others that use the directory
    */
-  public static Map<String, String> ofCommand(String seenAt, int execution) {
-    Map<String, String> variables = ofNode(seenAt);
-    variables.put(ASSERTIONS_VARIABLE, seenAt + "/" + commandFile(execution));
-    variables.put(HISTORIES_VARIABLE, seenAt + "/" + CommandsChecker.HISTORIES);
+  public static Map<String, String> commandEnvironment(String guestDirectory, int execution) {
+    Map<String, String> variables = nodeEnvironment(guestDirectory);
+    variables.put(ASSERTIONS_VARIABLE, guestDirectory + "/" + commandFile(execution));
+    variables.put(HISTORIES_VARIABLE, guestDirectory + "/" + CommandsChecker.HISTORIES);
     return variables;
   }
 }

@@ -54,6 +54,10 @@ public interface QueueDriver extends SystemDriver {
   @Override
   default ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
     return new BlockingClients<>(
-        this, new QueueLibrary(this, timeout), Set.of(QueueOperation.class), endpoints, timeout);
+        this,
+        new QueueDriverAdapter(this, timeout),
+        Set.of(QueueOperation.class),
+        endpoints,
+        timeout);
   }
 }

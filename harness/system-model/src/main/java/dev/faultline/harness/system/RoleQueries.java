@@ -41,21 +41,24 @@ public record RoleQueries(Map<String, Target> targets) {
       BiFunction<SystemDriver, Map<String, E>, ClientFactory> open) {
     Map<String, Route> routes = new LinkedHashMap<>();
     targets.forEach((name, target) -> {
-      Map<String, E> own = new LinkedHashMap<>(endpoints);
-      own.keySet().retainAll(target.nodes());
+      Map<String, E> targetEndpoints = new LinkedHashMap<>(endpoints);
+      targetEndpoints.keySet().retainAll(target.nodes());
       routes.put(
           name,
           new Route(
-              target.nodes(), open.apply(target.driver(), own), new ConcurrentSkipListMap<>()));
+              target.nodes(),
+              open.apply(target.driver(), targetEndpoints),
+              new ConcurrentSkipListMap<>()));
     });
     return routes.isEmpty() ? workload : new Clients(workload, routes);
   }
 
-  private record Route(List<String> nodes, ClientFactory clients, Map<String, Integer> turns) {
+  private record Route(
+      List<String> nodes, ClientFactory clients, Map<String, Integer> queryCounts) {
 
     /** Returns the node for the next query of {@code rule}. Its retries thus reach every node. */
     String next(String rule) {
-      return nodes.get((turns.merge(rule, 1, Integer::sum) - 1) % nodes.size());
+      return nodes.get((queryCounts.merge(rule, 1, Integer::sum) - 1) % nodes.size());
     }
   }
 
@@ -84,42 +87,42 @@ public record RoleQueries(Map<String, Target> targets) {
   }
 
   private static final class RoutingClient implements Client {
-    private final Client own;
+    private final Client delegate;
     private final Map<String, Route> routes;
 
     /** The clients of other roles, by role and node. Each is opened on its first use. */
-    private final Map<String, CompletionStage<Client>> others = new ConcurrentSkipListMap<>();
+    private final Map<String, CompletionStage<Client>> roleClients = new ConcurrentSkipListMap<>();
 
-    private volatile @Nullable String lastAsked;
+    private volatile @Nullable String lastQueriedNode;
 
-    RoutingClient(Client own, Map<String, Route> routes) {
-      this.own = own;
+    RoutingClient(Client delegate, Map<String, Route> routes) {
+      this.delegate = delegate;
       this.routes = routes;
     }
 
     @Override
     public CompletionStage<Outcome> invoke(Operation operation) {
       if (!(operation instanceof NamedOperation.Question query) || query.role().isEmpty()) {
-        lastAsked = null;
-        return own.invoke(operation);
+        lastQueriedNode = null;
+        return delegate.invoke(operation);
       }
       Route route = Objects.requireNonNull(routes.get(query.role()), query.role());
       String node = route.next(query.name());
-      lastAsked = node;
-      return others
+      lastQueriedNode = node;
+      return roleClients
           .computeIfAbsent(query.role() + " " + node, unused -> route.clients().open(node))
           .thenCompose(client -> client.invoke(operation));
     }
 
     @Override
     public Optional<String> redirectedTo() {
-      return Optional.ofNullable(lastAsked).or(own::redirectedTo);
+      return Optional.ofNullable(lastQueriedNode).or(delegate::redirectedTo);
     }
 
     @Override
     public CompletionStage<Void> close() {
-      CompletionStage<Void> closed = own.close();
-      for (CompletionStage<Client> other : others.values()) {
+      CompletionStage<Void> closed = delegate.close();
+      for (CompletionStage<Client> other : roleClients.values()) {
         closed = closed.thenAcceptBoth(other.thenCompose(Client::close), (one, two) -> {});
       }
       return closed;

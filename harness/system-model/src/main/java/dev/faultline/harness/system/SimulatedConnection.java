@@ -19,7 +19,7 @@ public interface SimulatedConnection extends ClientEndpoint {
       Function<SimulatedNode, CompletionStage<A>> request, Duration timeout);
 
   /** Schedules {@code task} to run on the client side after {@code delay}. */
-  void later(Duration delay, Runnable task);
+  void schedule(Duration delay, Runnable task);
 
   /** Signals that the node is down, or went down while it was processing a request. */
   final class UnreachableException extends IOException {

@@ -42,7 +42,7 @@ public interface SimulatedMachine {
    * Returns the simulation's true time. It is meant for observers only, since a real node could not
    * know it.
    */
-  long worldNanos();
+  long trueTimeNanos();
 
   /** Returns the generator that the node must use for all random choices. */
   RandomGenerator random();
@@ -108,19 +108,19 @@ public interface SimulatedMachine {
    * Asserts an agreement invariant across all nodes and all their restarts: every fact reported for
    * the same subject must be equal. A node that reports a conflicting fact is stopped immediately.
    *
-   * @param about the subject, such as a term; a {@link Promise.Matter} also provides it in
-   *     structured form
+   * @param subject the subject, such as a term; a {@link SafetyInvariant.Subject} also provides it
+   *     in structured form
    * @param fact the fact, such as the leader of that term
    */
-  void hold(Promise promise, Object about, Object fact);
+  void hold(SafetyInvariant invariant, Object subject, Object fact);
 
   /**
    * Asserts an agreement invariant that is identified only by its text.
    *
-   * @param promise a short statement of the invariant, including its name in the protocol's paper
+   * @param invariant a short statement of the invariant, including its name in the protocol's paper
    */
-  default void hold(String promise, Object about, Object fact) {
-    hold(Promise.of(promise), about, fact);
+  default void hold(String invariant, Object subject, Object fact) {
+    hold(SafetyInvariant.of(invariant), subject, fact);
   }
 
   /**
@@ -128,15 +128,16 @@ public interface SimulatedMachine {
    * invariants that need more than equality of facts. Code that detects a violation throws a {@link
    * InvariantViolationException}. Nodes must not communicate through this object.
    *
-   * @param first creates the instance on first use
+   * @param factory creates the instance on first use
    */
-  <T> T shared(Class<T> type, Supplier<T> first);
+  <T> T shared(Class<T> type, Supplier<T> factory);
 
   /**
    * Records that a coverage point was reached: a situation that bugs depend on and that does not
    * occur in every run, such as a leader stepping down while reads are pending.
    *
-   * @param moment one of the system's {@linkplain SimulatedSystem#moments coverage points}
+   * @param coveragePoint one of the system's {@linkplain SimulatedSystem#coveragePoints coverage
+   *     points}
    */
-  void reached(String moment);
+  void reached(String coveragePoint);
 }

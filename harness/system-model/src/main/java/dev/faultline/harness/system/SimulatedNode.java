@@ -18,7 +18,7 @@ public interface SimulatedNode {
    * Returns a short, human-readable description of the node's state, for diagnosing a lack of
    * progress.
    */
-  default String standing() {
+  default String describeState() {
     NodeStatus status = status();
     return "follows %s in term %d".formatted(status.leader(), status.term());
   }

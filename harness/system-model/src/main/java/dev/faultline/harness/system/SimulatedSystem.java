@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 public interface SimulatedSystem extends SystemUnderTest {
 
   /** The names of phantom members, which may be added to a cluster but never start. */
-  List<String> STRANGERS = List.of("stranger1", "stranger2");
+  List<String> PHANTOM_MEMBERS = List.of("stranger1", "stranger2");
 
   /**
    * Starts or restarts the node on {@code machine}, with the data that earlier incarnations left on
@@ -47,7 +47,7 @@ public interface SimulatedSystem extends SystemUnderTest {
   /**
    * Like {@link #simulatedMembership}, for one of several operators who reconfigure the cluster
    * concurrently. Listing the members returns the configuration that the cluster had agreed on at
-   * the time of the request, and {@link #STRANGERS} can be added too.
+   * the time of the request, and {@link #PHANTOM_MEMBERS} can be added too.
    *
    * @param learners whether members that this operator adds stay learners until they are promoted;
    *     otherwise they become voters as soon as they have caught up
@@ -58,7 +58,7 @@ public interface SimulatedSystem extends SystemUnderTest {
   }
 
   /** Returns the coverage points that nodes can report, each as a short description. */
-  default List<String> moments() {
+  default List<String> coveragePoints() {
     return List.of();
   }
 

@@ -125,7 +125,8 @@ public interface StoreDriver extends SystemDriver {
   @Deprecated
   @Override
   default Optional<Keyspace> below(String prefix) {
-    return Leaders.hasOwn(this, StoreDriver.class, "remove", String.class, InetSocketAddress.class)
+    return Leaders.overridesMethod(
+            this, StoreDriver.class, "remove", String.class, InetSocketAddress.class)
         ? Optional.of(new StoreKeyspace(this, prefix))
         : Optional.empty();
   }
@@ -133,7 +134,7 @@ public interface StoreDriver extends SystemDriver {
   @Deprecated
   @Override
   default boolean tellsStatus() {
-    return Leaders.areToldBy(this, StoreDriver.class);
+    return Leaders.overridesLeads(this, StoreDriver.class);
   }
 
   @Override
@@ -145,8 +146,8 @@ public interface StoreDriver extends SystemDriver {
   default ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
     return new BlockingClients<>(
         this,
-        new StoreLibrary(this, timeout, ""),
-        StoreLibrary.operations(this),
+        new StoreDriverAdapter(this, timeout, ""),
+        StoreDriverAdapter.operations(this),
         endpoints,
         timeout);
   }

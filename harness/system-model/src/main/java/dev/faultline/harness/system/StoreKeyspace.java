@@ -18,16 +18,16 @@ record StoreKeyspace(StoreDriver driver, String prefix) implements Keyspace {
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
     return new BlockingClients<>(
         driver,
-        new StoreLibrary(driver, timeout, prefix),
-        StoreLibrary.operations(driver),
+        new StoreDriverAdapter(driver, timeout, prefix),
+        StoreDriverAdapter.operations(driver),
         endpoints,
         timeout);
   }
 
   @Override
   public void remove(Map<String, InetSocketAddress> endpoints) throws IOException {
-    Plugins.showClassesOf(driver);
-    NodesInTurn.ask(
+    Plugins.useClassLoaderOf(driver);
+    NodeFailover.tryEach(
         endpoints,
         "could not remove the keys under " + prefix,
         (unused, node) -> driver.remove(prefix, node));
@@ -36,30 +36,30 @@ record StoreKeyspace(StoreDriver driver, String prefix) implements Keyspace {
   /**
    * A view of a store that adds a prefix to every key, and strips it from the keys that it returns.
    */
-  record Part(StoreDriver.Store whole, String prefix) implements StoreDriver.Store {
+  record PrefixedStore(StoreDriver.Store delegate, String prefix) implements StoreDriver.Store {
 
     @Override
     public void write(String key, String text) throws Exception {
-      whole.write(prefix + key, text);
+      delegate.write(prefix + key, text);
     }
 
     @Override
     public boolean update(List<String> keys, UnaryOperator<Map<String, String>> change)
         throws Exception {
-      return whole.update(
+      return delegate.update(
           keys.stream().map(key -> prefix + key).toList(),
           texts -> {
-            Map<String, String> seen = new LinkedHashMap<>();
-            texts.forEach((key, text) -> seen.put(key.substring(prefix.length()), text));
+            Map<String, String> unprefixed = new LinkedHashMap<>();
+            texts.forEach((key, text) -> unprefixed.put(key.substring(prefix.length()), text));
             Map<String, String> changed = new LinkedHashMap<>();
-            change.apply(seen).forEach((key, text) -> changed.put(prefix + key, text));
+            change.apply(unprefixed).forEach((key, text) -> changed.put(prefix + key, text));
             return changed;
           });
     }
 
     @Override
     public void close() throws Exception {
-      whole.close();
+      delegate.close();
     }
   }
 }

@@ -1,6 +1,6 @@
 package dev.faultline.harness.system;
 
-import dev.faultline.checkers.coordination.Vocabulary;
+import dev.faultline.checkers.coordination.LockFunctions;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.system.blocking.BlockingClients;
@@ -9,7 +9,7 @@ import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.coordination.LockOperation;
-import dev.faultline.workloads.coordination.LockOperation.Possession;
+import dev.faultline.workloads.coordination.LockOperation.Ownership;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -26,10 +26,10 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class StoreLocks {
 
-  private record Granted(LockDriver.Lease lease, long ttlSeconds) {}
+  private record GrantedLease(LockDriver.Lease lease, long ttlSeconds) {}
 
   /** Executes an operation on the store's keys. */
-  interface Keys {
+  interface KeyExecutor {
     Outcome perform(Operation operation) throws Exception;
   }
 
@@ -38,8 +38,8 @@ final class StoreLocks {
   private final LockDriver driver;
   private final Duration timeout;
   private final String prefix;
-  private final Map<Long, Granted> leases = new ConcurrentHashMap<>();
-  private final AtomicLong lastLease = new AtomicLong();
+  private final Map<Long, GrantedLease> leases = new ConcurrentHashMap<>();
+  private final AtomicLong lastLeaseId = new AtomicLong();
 
   StoreLocks(LockDriver driver, Duration timeout, String prefix) {
     this.prefix = prefix;
@@ -54,87 +54,89 @@ final class StoreLocks {
    *     lease
    */
   Outcome perform(
-      InetSocketAddress node, LockOperation operation, Keys keys, BlockingClients.Gate gate)
+      InetSocketAddress node, LockOperation operation, KeyExecutor keys, BlockingClients.Gate gate)
       throws Exception {
     if (operation instanceof LockOperation.Grant(String unused, long ttlSeconds)) {
-      Granted granted = grant(node, ttlSeconds);
-      long number = lastLease.incrementAndGet();
-      leases.put(number, granted);
+      GrantedLease granted = grant(node, ttlSeconds);
+      long leaseId = lastLeaseId.incrementAndGet();
+      leases.put(leaseId, granted);
       return new Outcome.Ok(
-          operation.value(), new Json.Obj(Map.of(LockOperation.LEASE, Json.of(number))));
+          operation.value(), new Json.Obj(Map.of(LockOperation.LEASE, Json.of(leaseId))));
     }
     gate.pass();
     return switch (operation) {
       case LockOperation.Grant unused -> throw new AssertionError(unused);
       case LockOperation.Renew(String unused, long lease) ->
-          granted(lease).lease().renew()
-              ? new Outcome.Ok(Json.of(granted(lease).ttlSeconds()), null)
+          leaseById(lease).lease().renew()
+              ? new Outcome.Ok(Json.of(leaseById(lease).ttlSeconds()), null)
               : failed(LockOperation.LEASE_ENDED, "the lease is over");
       case LockOperation.Acquire(String key, long lease, boolean unused) ->
-          acquire(granted(lease), key);
+          acquire(leaseById(lease), key);
       case LockOperation.FencedAcquire(String key, long lease, boolean unused) ->
-          acquire(granted(lease), key);
-      case LockOperation.Release(String key, Possession held) -> release(key, held);
-      case LockOperation.Campaign(String key, long lease) -> campaign(granted(lease), key, keys);
-      case LockOperation.Proclaim(String key, Possession office) ->
-          keys.perform(new Say(key, office.token(), office.written() + 1L));
-      case LockOperation.Resign(String key, Possession office) -> release(key, office);
+          acquire(leaseById(lease), key);
+      case LockOperation.Release(String key, Ownership held) -> release(key, held);
+      case LockOperation.Campaign(String key, long lease) -> campaign(leaseById(lease), key, keys);
+      case LockOperation.Proclaim(String key, Ownership leadership) ->
+          keys.perform(
+              new WriteProclamation(key, leadership.token(), leadership.writeCount() + 1L));
+      case LockOperation.Resign(String key, Ownership leadership) -> release(key, leadership);
       case LockOperation.Observe(String key) ->
-          heard(
+          toObservation(
               keys.perform(
                   new Operation.Transaction(List.of(new MicroOperation.ReadList(key)), false)));
       case LockOperation.TakeOver(String key, long ttlSeconds) -> {
-        Granted granted = grant(node, ttlSeconds);
+        GrantedLease granted = grant(node, ttlSeconds);
         Outcome elected = campaign(granted, key, keys);
-        granted.lease().release(lock(key));
+        granted.lease().release(lockName(key));
         yield elected instanceof Outcome.Fail
-            ? failed(Vocabulary.GAVE_UP, "another client still led")
+            ? failed(LockFunctions.GAVE_UP, "another client still led")
             : elected;
       }
     };
   }
 
-  private Granted grant(InetSocketAddress node, long ttlSeconds) throws Exception {
-    return new Granted(driver.lease(node, Duration.ofSeconds(ttlSeconds), timeout), ttlSeconds);
+  private GrantedLease grant(InetSocketAddress node, long ttlSeconds) throws Exception {
+    return new GrantedLease(
+        driver.lease(node, Duration.ofSeconds(ttlSeconds), timeout), ttlSeconds);
   }
 
-  private Granted granted(long lease) {
+  private GrantedLease leaseById(long lease) {
     return Objects.requireNonNull(leases.get(lease), "no such lease");
   }
 
-  private String lock(String key) {
+  private String lockName(String key) {
     return prefix + key + ".lock";
   }
 
-  private static Outcome failed(String code, String why) {
-    return new Outcome.Fail(new OperationError(code, why, true));
+  private static Outcome failed(String code, String reason) {
+    return new Outcome.Fail(new OperationError(code, reason, true));
   }
 
-  private Outcome acquire(Granted granted, String key) throws Exception {
-    OptionalLong token = granted.lease().acquire(lock(key));
+  private Outcome acquire(GrantedLease granted, String key) throws Exception {
+    OptionalLong token = granted.lease().acquire(lockName(key));
     return token.isPresent()
         ? new Outcome.Ok(Json.of(token.getAsLong()), null)
-        : failed(LockOperation.TAKEN, "another client had it");
+        : failed(LockOperation.LOCK_HELD, "another client had it");
   }
 
-  private Outcome release(String key, Possession held) throws Exception {
-    granted(held.lease()).lease().release(lock(key));
+  private Outcome release(String key, Ownership held) throws Exception {
+    leaseById(held.lease()).lease().release(lockName(key));
     return DONE;
   }
 
   /** Acquires leadership and proclaims the value 0, which fences off all earlier leaders. */
-  private Outcome campaign(Granted granted, String key, Keys keys) throws Exception {
-    Outcome got = acquire(granted, key);
-    if (!(got instanceof Outcome.Ok(Json.Int(long token), var unused))) {
-      return got;
+  private Outcome campaign(GrantedLease granted, String key, KeyExecutor keys) throws Exception {
+    Outcome acquired = acquire(granted, key);
+    if (!(acquired instanceof Outcome.Ok(Json.Int(long token), var unused))) {
+      return acquired;
     }
-    Outcome proclaimed = keys.perform(new Say(key, token, 0));
+    Outcome proclaimed = keys.perform(new WriteProclamation(key, token, 0));
     return proclaimed instanceof Outcome.Ok
-        ? got
+        ? acquired
         : proclaimed; // After a failure the client gets a new lease.
   }
 
-  private static Outcome heard(Outcome read) {
+  private static Outcome toObservation(Outcome read) {
     return read instanceof Outcome.Ok(Json.Array(List<Json> steps), var unused)
             && steps.getFirst() instanceof Json.Array(List<Json> step)
         ? new Outcome.Ok(step.getLast().equals(Json.array()) ? Json.NULL : step.getLast(), null)
@@ -142,16 +144,17 @@ final class StoreLocks {
   }
 
   /** Writes a leader's proclaimed value, unless a leader with a greater token has written one. */
-  private record Say(String key, long token, long word) implements StoredOperation {
+  private record WriteProclamation(String key, long token, long proclaimedValue)
+      implements StoredOperation {
 
     @Override
     public String f() {
-      return Vocabulary.ELECTION.write();
+      return LockFunctions.ELECTION.write();
     }
 
     @Override
     public Json value() {
-      return Json.array(Json.of(token), Json.of(word));
+      return Json.array(Json.of(token), Json.of(proclaimedValue));
     }
 
     @Override
@@ -170,7 +173,7 @@ final class StoreLocks {
       return last > token
           ? new Effect.Refused(
               new OperationError("not-elected", "leader " + last + " has followed", true))
-          : new Effect.Changed(Map.of(key, token + " " + word), value());
+          : new Effect.Changed(Map.of(key, token + " " + proclaimedValue), value());
     }
   }
 }

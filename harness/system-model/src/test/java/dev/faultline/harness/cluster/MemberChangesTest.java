@@ -54,10 +54,10 @@ class MemberChangesTest {
   void aNodeComesBackAsANewMemberThatKnowsNothing() {
     assertThat(changes.leave("n3")).isCompleted();
     assertThat(agreed).containsOnlyKeys("n1", "n2");
-    assertThat(changes.hasVote("n3")).isCompletedWithValue(false);
+    assertThat(changes.isVoter("n3")).isCompletedWithValue(false);
     assertThat(changes.join("n3")).isCompleted();
     assertThat(agreed).containsEntry("n3", true);
-    assertThat(changes.isSettled("n3")).isTrue();
+    assertThat(changes.isFullMember("n3")).isTrue();
     assertThat(done)
         .containsExactly(
             "n3 may end",
@@ -94,7 +94,7 @@ class MemberChangesTest {
     pass(1000);
     assertThat(left).isCompletedExceptionally();
     assertThat(done).isEmpty();
-    assertThat(changes.isSettled("n3")).isTrue();
+    assertThat(changes.isFullMember("n3")).isTrue();
     assertThat(changes.join("n3")).isCompleted();
   }
 
@@ -198,7 +198,7 @@ class MemberChangesTest {
   private final class Ground implements MemberChanges.Hosts {
 
     @Override
-    public CompletionStage<Void> mayEnd(String node, boolean may) {
+    public CompletionStage<Void> setExitAllowed(String node, boolean may) {
       return act(node + (may ? " may end" : " must not end"), () -> {});
     }
 

@@ -50,7 +50,7 @@ class NodeProbesTest {
   void aSystemWithoutAStatusProbeReportsNoVersionAndNoStatus() {
     versions.put("n1", Optional.of("3.5.16"));
     NodeProbes probes = probes(false);
-    assertThat(probes.believed("n1", NodeCondition.PAUSED))
+    assertThat(probes.confirmCondition("n1", NodeCondition.PAUSED))
         .as("nobody can be asked")
         .succeedsWithin(SOON)
         .isEqualTo(NodeCondition.PAUSED);

@@ -72,7 +72,7 @@ class StartOrderTest {
     nodes.put(name, new Waiting(after));
   }
 
-  private record Waiting(Map<String, Milestone> startsAfter) implements ClusterNode {
+  private record Waiting(Map<String, Milestone> startDependencies) implements ClusterNode {
 
     @Override
     public void start() {}
@@ -92,9 +92,9 @@ class StartOrderTest {
     }
 
     @Override
-    public void mayEnd(AllowedExit exits) {}
+    public void setAllowedExit(AllowedExit exits) {}
 
     @Override
-    public void end() {}
+    public void shutDown() {}
   }
 }

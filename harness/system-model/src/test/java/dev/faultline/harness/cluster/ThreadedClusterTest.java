@@ -198,7 +198,7 @@ class ThreadedClusterTest {
     }
 
     @Override
-    public void mayEnd(AllowedExit exits) {}
+    public void setAllowedExit(AllowedExit exits) {}
 
     @Override
     public void join(List<String> members) {
@@ -211,7 +211,7 @@ class ThreadedClusterTest {
     }
 
     @Override
-    public void end() {
+    public void shutDown() {
       done.add("end " + name);
     }
   }

@@ -39,30 +39,30 @@ class CommandRulesTest {
   @Test
   void oneFirstCommandRunsBeforeAllOthers() {
     assertThat(rules.startable()).containsExactly(FIRST, OTHER_FIRST);
-    rules.began(OTHER_FIRST);
+    rules.markStarted(OTHER_FIRST);
     assertThat(rules.startable()).isEmpty();
-    rules.ended(OTHER_FIRST);
+    rules.markEnded(OTHER_FIRST);
     assertThat(rules.startable()).isEmpty();
   }
 
   @Test
   void parallelDriversRunBesideThemselves() {
     rules.enter(Stage.DRIVING);
-    rules.began(PARALLEL);
-    rules.began(PARALLEL);
+    rules.markStarted(PARALLEL);
+    rules.markStarted(PARALLEL);
     assertThat(rules.startable()).containsExactly(PARALLEL, ANYTIME);
-    rules.ended(PARALLEL);
-    assertThat(rules.isDriven()).isTrue();
-    rules.ended(PARALLEL);
+    rules.markEnded(PARALLEL);
+    assertThat(rules.isDriverRunning()).isTrue();
+    rules.markEnded(PARALLEL);
     assertThat(rules.startable()).containsExactly(PARALLEL, SERIAL, ANYTIME);
   }
 
   @Test
   void aSerialDriverRunsBesideNoOther() {
     rules.enter(Stage.DRIVING);
-    rules.began(SERIAL);
+    rules.markStarted(SERIAL);
     assertThat(rules.startable()).containsExactly(ANYTIME);
-    rules.ended(SERIAL);
+    rules.markEnded(SERIAL);
     assertThat(rules.startable()).containsExactly(PARALLEL, SERIAL, ANYTIME);
   }
 
@@ -70,16 +70,16 @@ class CommandRulesTest {
   void aSingletonIsTheOnlyDriverOfItsRun() {
     rules.enter(Stage.DRIVING);
     assertThat(rules.startable()).containsExactly(PARALLEL, SERIAL, SINGLETON, ANYTIME);
-    rules.began(SINGLETON);
-    rules.ended(SINGLETON);
+    rules.markStarted(SINGLETON);
+    rules.markEnded(SINGLETON);
     assertThat(rules.startable()).containsExactly(ANYTIME);
   }
 
   @Test
   void anytimeCommandsRunBesideAllOthers() {
     rules.enter(Stage.DRIVING);
-    rules.began(SERIAL);
-    rules.began(ANYTIME);
+    rules.markStarted(SERIAL);
+    rules.markStarted(ANYTIME);
     assertThat(rules.startable()).containsExactly(ANYTIME);
     rules.enter(Stage.ENDING);
     assertThat(rules.startable()).isEmpty();
@@ -88,13 +88,13 @@ class CommandRulesTest {
   @Test
   void oneEventuallyCommandRunsOnceAllElseWasEnded() {
     rules.enter(Stage.DRIVING);
-    rules.began(PARALLEL);
+    rules.markStarted(PARALLEL);
     rules.enter(Stage.AFTER_FAULTS);
     assertThat(rules.startable()).isEmpty();
-    rules.ended(PARALLEL);
+    rules.markEnded(PARALLEL);
     assertThat(rules.startable()).containsExactly(EVENTUALLY);
-    rules.began(EVENTUALLY);
-    rules.ended(EVENTUALLY);
+    rules.markStarted(EVENTUALLY);
+    rules.markEnded(EVENTUALLY);
     assertThat(rules.startable()).isEmpty();
   }
 
@@ -102,9 +102,9 @@ class CommandRulesTest {
   void finallyCommandsRunOneAfterTheOther() {
     rules.enter(Stage.AFTER_DRIVERS);
     assertThat(rules.startable()).containsExactly(FINALLY, OTHER_FINALLY);
-    rules.began(FINALLY);
+    rules.markStarted(FINALLY);
     assertThat(rules.startable()).isEmpty();
-    rules.ended(FINALLY);
+    rules.markEnded(FINALLY);
     assertThat(rules.startable()).containsExactly(OTHER_FINALLY);
   }
 
@@ -113,6 +113,7 @@ class CommandRulesTest {
     rules.enter(Stage.DRIVING);
     assertThatThrownBy(() -> rules.enter(Stage.BEGINNING))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> rules.began(FINALLY)).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> rules.markStarted(FINALLY))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -32,7 +32,8 @@ class TestCommandTest {
 
   @Test
   void theEndOfALongOutputIsKept() {
-    CommandEnd end = new CommandEnd(1, "x".repeat(CommandEnd.MAX_OUTPUT) + "the reason");
-    assertThat(end.output()).hasSize(CommandEnd.MAX_OUTPUT).endsWith("the reason");
+    TestCommandResult end =
+        new TestCommandResult(1, "x".repeat(TestCommandResult.MAX_OUTPUT) + "the reason");
+    assertThat(end.output()).hasSize(TestCommandResult.MAX_OUTPUT).endsWith("the reason");
   }
 }

@@ -325,7 +325,7 @@ class CrashModelTest {
     Path path = Files.createFile(root.resolve("file"));
     model.beforeRemove(path);
 
-    model.settle();
+    model.resolvePendingChange();
 
     assertThat(Files.getAttribute(path, "unix:nlink")).isEqualTo(1);
   }
@@ -345,7 +345,7 @@ class CrashModelTest {
     Files.delete(root.resolve("directory/removed"));
     model.beforeCreate(root.resolve("link"));
     Files.createSymbolicLink(root.resolve("link"), outside);
-    model.settle();
+    model.resolvePendingChange();
     Files.move(root.resolve("directory"), root.resolve("moved"));
     Files.createSymbolicLink(root.resolve("directory"), outside);
 

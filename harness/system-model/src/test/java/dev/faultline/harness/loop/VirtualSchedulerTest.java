@@ -69,10 +69,10 @@ class VirtualSchedulerTest {
     scheduler.at(
         10,
         () -> {
-          scheduler.pass(5);
+          scheduler.advance(5);
           note("a").run();
           assertThat(scheduler.isTaskDue()).isFalse();
-          scheduler.pass(100);
+          scheduler.advance(100);
           note("a").run();
           assertThat(scheduler.isTaskDue()).isTrue();
         });

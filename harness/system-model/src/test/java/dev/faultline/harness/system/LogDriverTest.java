@@ -124,7 +124,7 @@ class LogDriverTest {
     LogOperation.Assign assign = new LogOperation.Assign(new TreeMap<>(Map.of("a", 0L)));
     perform(assign);
     memory.assigned.put("a", 1L);
-    assertThat(assign.from()).isEqualTo(Map.of("a", 0L));
+    assertThat(assign.offsets()).isEqualTo(Map.of("a", 0L));
   }
 
   @Test

@@ -21,14 +21,15 @@ class ProgramOutputTest {
     ProgramOutput output = new ProgramOutput(directory);
     for (int i = 1; i <= 11; i++) {
       output.rotate();
-      Map<String, String> node = ProgramOutput.ofNode(directory.toString());
+      Map<String, String> node = ProgramOutput.nodeEnvironment(directory.toString());
       fail(node.get(ProgramOutput.ASSERTIONS_VARIABLE), "node " + i);
       fail(node.get("ANTITHESIS_OUTPUT_DIR") + "/sdk.jsonl", "fallback " + i);
       fail(
-          ProgramOutput.ofCommand(directory.toString(), i).get(ProgramOutput.ASSERTIONS_VARIABLE),
+          ProgramOutput.commandEnvironment(directory.toString(), i)
+              .get(ProgramOutput.ASSERTIONS_VARIABLE),
           "command " + i);
     }
-    assertThat(new AssertionReader().last(Map.of("n1", output.assertions())))
+    assertThat(new AssertionReader().readRemaining(Map.of("n1", output.assertions())))
         .extracting(Assertion::message)
         .hasSize(33)
         .containsSubsequence("node 1", "node 2", "node 10", "node 11");
@@ -37,7 +38,7 @@ class ProgramOutputTest {
   @Test
   void aSimulatedNodeCanOptOutOfTheOutputDirectory() {
     Launch launch = Launch.of(List.of("server"));
-    Map<String, String> variables = ProgramOutput.ofNode("/out");
+    Map<String, String> variables = ProgramOutput.nodeEnvironment("/out");
     assertThat(ProgramOutput.addToSimulated(launch, variables).environment())
         .containsEntry("ANTITHESIS_OUTPUT_DIR", "/out");
     Launch optedOut = launch.with(Map.of("ANTITHESIS_OUTPUT_DIR", ""));

@@ -41,7 +41,7 @@ class SecuredHealthCheckTest {
     CertificateAuthority authority =
         CertificateAuthority.create(
             "test", Instant.now().minusSeconds(60), Instant.now().plusSeconds(3_600));
-    return Tls.client(authority.issue("n1", List.of()), authority.certificate());
+    return Tls.clientContext(authority.issue("n1", List.of()), authority.certificate());
   }
 
   static Stream<HealthCheck> checks() {

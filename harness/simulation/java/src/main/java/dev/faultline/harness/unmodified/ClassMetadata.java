@@ -21,17 +21,17 @@ final class ClassMetadata extends ClassVisitor {
   /** Looks up class metadata by internal name. Returns null for a class that is not shared. */
   interface Lookup extends Function<String, @Nullable ClassMetadata> {}
 
-  private static final String ASSERTIONS = "$assertionsDisabled";
+  private static final String ASSERTIONS_FIELD = "$assertionsDisabled";
 
   /** The JDK's class loader base classes. */
-  private static final List<String> LOADERS =
+  private static final List<String> CLASS_LOADER_TYPES =
       List.of(
           "java/lang/ClassLoader", "java/security/SecureClassLoader", "java/net/URLClassLoader");
 
-  private final Lookup others;
+  private final Lookup lookup;
   String name = "";
   private int access;
-  @Nullable String parent;
+  @Nullable String superName;
   private List<String> interfaces = List.of();
 
   /**
@@ -40,21 +40,21 @@ final class ClassMetadata extends ClassVisitor {
    */
   final Set<String> constants = new LinkedHashSet<>();
 
-  final Set<String> variables = new LinkedHashSet<>();
+  final Set<String> staticVariables = new LinkedHashSet<>();
   private final Set<String> volatiles = new LinkedHashSet<>();
 
   /** The static fields that are neither final nor volatile. */
-  final Set<String> plain = new LinkedHashSet<>();
+  final Set<String> plainStaticFields = new LinkedHashSet<>();
 
   boolean hasInitializer;
   private boolean onlyReadsAssertionStatus = true;
-  private boolean hasMonitor;
-  private boolean hasDefaults;
-  private @Nullable Boolean isInitialized;
+  private boolean hasStaticSynchronizedMethod;
+  private boolean hasDefaultMethods;
+  private @Nullable Boolean needsInitialization;
 
-  ClassMetadata(byte[] bytes, Lookup others) {
+  ClassMetadata(byte[] bytes, Lookup lookup) {
     super(Opcodes.ASM9);
-    this.others = others;
+    this.lookup = lookup;
     new ClassReader(bytes).accept(this, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
   }
 
@@ -64,11 +64,11 @@ final class ClassMetadata extends ClassVisitor {
       int access,
       String name,
       @Nullable String signature,
-      @Nullable String parent,
+      @Nullable String superName,
       String[] interfaces) {
     this.name = name;
     this.access = access;
-    this.parent = parent;
+    this.superName = superName;
     this.interfaces = List.of(interfaces);
   }
 
@@ -79,22 +79,22 @@ final class ClassMetadata extends ClassVisitor {
       String descriptor,
       @Nullable String signature,
       @Nullable Object value) {
-    if (SharedClass.is(access, Opcodes.ACC_STATIC)) {
-      boolean isConstant = SharedClass.is(access, Opcodes.ACC_FINAL) && value != null;
-      (isConstant ? constants : variables).add(name + descriptor);
-      if (!SharedClass.is(access, Opcodes.ACC_FINAL | Opcodes.ACC_VOLATILE)) {
-        plain.add(name + descriptor);
+    if (SharedClass.hasFlag(access, Opcodes.ACC_STATIC)) {
+      boolean isConstant = SharedClass.hasFlag(access, Opcodes.ACC_FINAL) && value != null;
+      (isConstant ? constants : staticVariables).add(name + descriptor);
+      if (!SharedClass.hasFlag(access, Opcodes.ACC_FINAL | Opcodes.ACC_VOLATILE)) {
+        plainStaticFields.add(name + descriptor);
       }
     }
-    if (SharedClass.is(access, Opcodes.ACC_VOLATILE)) {
+    if (SharedClass.hasFlag(access, Opcodes.ACC_VOLATILE)) {
       volatiles.add(name + descriptor);
     }
     return null;
   }
 
   boolean isVolatile(String field) {
-    ClassMetadata above = parent == null ? null : others.apply(parent);
-    return volatiles.contains(field) || (above != null && above.isVolatile(field));
+    ClassMetadata supertype = superName == null ? null : lookup.apply(superName);
+    return volatiles.contains(field) || (supertype != null && supertype.isVolatile(field));
   }
 
   @Override
@@ -109,89 +109,89 @@ final class ClassMetadata extends ClassVisitor {
       return new MethodVisitor(Opcodes.ASM9) {
         @Override
         public void visitMethodInsn(
-            int opcode, String owner, String called, String type, boolean isInterface) {
-          onlyReadsAssertionStatus &= called.equals("desiredAssertionStatus");
+            int opcode, String owner, String method, String type, boolean isInterface) {
+          onlyReadsAssertionStatus &= method.equals("desiredAssertionStatus");
         }
 
         @Override
         public void visitFieldInsn(int opcode, String owner, String field, String type) {
-          onlyReadsAssertionStatus &= field.equals(ASSERTIONS);
+          onlyReadsAssertionStatus &= field.equals(ASSERTIONS_FIELD);
         }
       };
     }
-    if (SharedClass.is(access, Opcodes.ACC_STATIC)) {
-      hasMonitor |= SharedClass.is(access, Opcodes.ACC_SYNCHRONIZED);
+    if (SharedClass.hasFlag(access, Opcodes.ACC_STATIC)) {
+      hasStaticSynchronizedMethod |= SharedClass.hasFlag(access, Opcodes.ACC_SYNCHRONIZED);
     } else {
-      hasDefaults |= !SharedClass.is(access, Opcodes.ACC_ABSTRACT);
+      hasDefaultMethods |= !SharedClass.hasFlag(access, Opcodes.ACC_ABSTRACT);
     }
     return null;
   }
 
   boolean isLoader() {
-    if (parent == null) {
+    if (superName == null) {
       return false;
     }
-    ClassMetadata above = others.apply(parent);
-    return above == null ? LOADERS.contains(parent) : above.isLoader();
+    ClassMetadata supertype = lookup.apply(superName);
+    return supertype == null ? CLASS_LOADER_TYPES.contains(superName) : supertype.isLoader();
   }
 
   boolean isInterface() {
-    return SharedClass.is(access, Opcodes.ACC_INTERFACE);
+    return SharedClass.hasFlag(access, Opcodes.ACC_INTERFACE);
   }
 
   /** Returns whether the class has per-process state, and so needs per-process initialization. */
-  boolean isInitialized() {
-    if (isInitialized == null) {
-      isInitialized =
-          hasMonitor
+  boolean needsInitialization() {
+    if (needsInitialization == null) {
+      needsInitialization =
+          hasStaticSynchronizedMethod
               || (hasInitializer && !onlyReadsAssertionStatus)
-              || variables.stream().anyMatch(field -> !field.startsWith(ASSERTIONS))
-              || !before().isEmpty();
+              || staticVariables.stream().anyMatch(field -> !field.startsWith(ASSERTIONS_FIELD))
+              || !supertypesToInitialize().isEmpty();
     }
-    return isInitialized;
+    return needsInitialization;
   }
 
   /** Returns the supertypes that must be initialized before this class. */
-  List<ClassMetadata> before() {
-    List<ClassMetadata> before = new ArrayList<>();
-    ClassMetadata above = isInterface() || parent == null ? null : others.apply(parent);
-    if (above != null && above.isInitialized()) {
-      before.add(above);
+  List<ClassMetadata> supertypesToInitialize() {
+    List<ClassMetadata> supertypes = new ArrayList<>();
+    ClassMetadata supertype = isInterface() || superName == null ? null : lookup.apply(superName);
+    if (supertype != null && supertype.needsInitialization()) {
+      supertypes.add(supertype);
     }
     if (!isInterface()) {
-      interfaces.forEach(one -> addInterfaces(one, before));
+      interfaces.forEach(interfaceName -> addInterfaces(interfaceName, supertypes));
     }
-    return before;
+    return supertypes;
   }
 
-  private void addInterfaces(String name, List<ClassMetadata> before) {
-    ClassMetadata one = others.apply(name);
-    if (one != null) {
-      one.interfaces.forEach(above -> addInterfaces(above, before));
-      if (one.hasDefaults && one.isInitialized()) {
-        before.add(one);
+  private void addInterfaces(String name, List<ClassMetadata> supertypes) {
+    ClassMetadata metadata = lookup.apply(name);
+    if (metadata != null) {
+      metadata.interfaces.forEach(supertype -> addInterfaces(supertype, supertypes));
+      if (metadata.hasDefaultMethods && metadata.needsInitialization()) {
+        supertypes.add(metadata);
       }
     }
   }
 
   /** Returns the class that declares a static field, following field resolution in JVMS 5.4.3.2. */
-  @Nullable ClassMetadata declaring(String field) {
-    if (constants.contains(field) || variables.contains(field)) {
+  @Nullable ClassMetadata declaringClass(String field) {
+    if (constants.contains(field) || staticVariables.contains(field)) {
       return this;
     }
-    for (String one : interfaces) {
-      ClassMetadata above = others.apply(one);
-      ClassMetadata found = above == null ? null : above.declaring(field);
+    for (String interfaceName : interfaces) {
+      ClassMetadata supertype = lookup.apply(interfaceName);
+      ClassMetadata found = supertype == null ? null : supertype.declaringClass(field);
       if (found != null) {
         return found;
       }
     }
-    ClassMetadata above = parent == null ? null : others.apply(parent);
-    return above == null ? null : above.declaring(field);
+    ClassMetadata supertype = superName == null ? null : lookup.apply(superName);
+    return supertype == null ? null : supertype.declaringClass(field);
   }
 
   boolean isVisibleTo(ClassMetadata other) {
-    return SharedClass.is(access, Opcodes.ACC_PUBLIC)
+    return SharedClass.hasFlag(access, Opcodes.ACC_PUBLIC)
         || packageOf(name).equals(packageOf(other.name));
   }
 

@@ -11,10 +11,10 @@ import java.util.List;
 final class ExitHooks {
 
   private final List<Thread> hooks = new ArrayList<>();
-  private boolean hasBegun;
+  private boolean isShuttingDown;
 
   void add(Thread hook) {
-    checkTime();
+    checkNotShuttingDown();
     if (hooks.contains(hook)) {
       throw new IllegalArgumentException("Hook previously registered");
     }
@@ -25,12 +25,12 @@ final class ExitHooks {
   }
 
   boolean remove(Thread hook) {
-    checkTime();
+    checkNotShuttingDown();
     return hooks.remove(hook);
   }
 
-  private void checkTime() {
-    if (hasBegun) {
+  private void checkNotShuttingDown() {
+    if (isShuttingDown) {
       throw new IllegalStateException("Shutdown in progress");
     }
   }
@@ -40,10 +40,10 @@ final class ExitHooks {
    * has already begun.
    */
   boolean run() {
-    if (hasBegun) {
+    if (isShuttingDown) {
       return false;
     }
-    hasBegun = true;
+    isShuttingDown = true;
     hooks.forEach(Thread::start);
     hooks.forEach(Uninterruptibles::joinUninterruptibly);
     return true;

@@ -5,8 +5,8 @@ import dev.faultline.harness.cluster.NodeProbes;
 import dev.faultline.harness.cluster.RoleStatusProbe;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.programs.ClientHost;
 import dev.faultline.harness.simulation.programs.ClientSockets;
 import dev.faultline.harness.simulation.programs.EventLoopEtcdClients;
@@ -16,7 +16,7 @@ import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.etcd.EtcdDriver;
-import dev.faultline.harness.unmodified.SharedLoader.OwnClients;
+import dev.faultline.harness.unmodified.SharedLoader.IsolatedClientLoader;
 import dev.faultline.harness.unmodified.hooks.Hooks;
 import dev.faultline.harness.unmodified.hooks.Statics;
 import dev.faultline.nemeses.NodeStatus;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a system's client library and probes on the threads of a simulated Java process. It also
- * holds the run's {@link JavaWorld}, of which a JVM has only one at a time.
+ * holds the run's {@link JavaThreadScheduler}, of which a JVM has only one at a time.
  */
 final class JavaClientHost extends ClientHost {
 
@@ -52,55 +52,55 @@ final class JavaClientHost extends ClientHost {
         }
 
         @Override
-        public ClientHost create(SystemUnderTest system, Surroundings surroundings)
+        public ClientHost create(SystemUnderTest system, SimulationContext context)
             throws EnvironmentException {
-          return JavaClientHost.create(system, surroundings);
+          return JavaClientHost.create(system, context);
         }
 
         @Override
-        public void runUntil(VirtualScheduler scheduler, BooleanSupplier isOver)
+        public void runUntil(VirtualScheduler scheduler, BooleanSupplier isDone)
             throws EnvironmentException {
-          new Loop(scheduler, isOver).runToEnd();
+          new CarrierLoop(scheduler, isDone).runToEnd();
         }
       };
 
   private final SystemUnderTest system;
-  private final Surroundings surroundings;
-  private final JavaFiles files = new JavaFiles();
-  private final JavaWorld world;
+  private final SimulationContext context;
+  private final JavaFdTable files = new JavaFdTable();
+  private final JavaThreadScheduler threadScheduler;
   private Map<String, InetSocketAddress> addresses = Map.of();
 
   // Null until the host has started.
   private @Nullable JavaProcess process;
   private @Nullable NodeProbes probes;
 
-  private JavaClientHost(SystemUnderTest system, Surroundings surroundings) {
-    super(surroundings, () -> JavaWorld.current().now());
+  private JavaClientHost(SystemUnderTest system, SimulationContext context) {
+    super(context, () -> JavaThreadScheduler.current().now());
     this.system = system;
-    this.surroundings = surroundings;
-    this.world =
-        new JavaWorld(
-            surroundings.scheduler(),
+    this.context = context;
+    this.threadScheduler =
+        new JavaThreadScheduler(
+            context.scheduler(),
             new JavaKernel(network(), files),
-            surroundings.randomStream("threads"),
-            surroundings.seed().fork("world").value(),
-            new ThreadStalls(surroundings.randomStream("absences")),
-            surroundings.watch());
+            context.randomStream("threads"),
+            context.seed().fork("world").value(),
+            new ThreadStalls(context.randomStream("absences")),
+            context.watch());
   }
 
-  static JavaClientHost create(SystemUnderTest system, Surroundings surroundings)
+  static JavaClientHost create(SystemUnderTest system, SimulationContext context)
       throws EnvironmentException {
     if (PROVIDER.needsPatchedJvm()) {
       throw new EnvironmentException(
           "this command cannot simulate " + system.name() + ", because it is an unmodified server",
           "Use 'run', 'hunt' or 'shrink', or --cluster process.");
     }
-    return new JavaClientHost(system, surroundings);
+    return new JavaClientHost(system, context);
   }
 
   @Override
   public NodeMachine javaMachine(NodeMachine.Setup setup) throws EnvironmentException, IOException {
-    return new JavaMachine(setup, surroundings, files, world);
+    return new JavaMachine(setup, context, files, threadScheduler);
   }
 
   private JavaProcess process() {
@@ -114,9 +114,9 @@ final class JavaClientHost extends ClientHost {
   @Override
   public void start(Setup setup) throws IOException {
     addresses = setup.clients();
-    JavaRandomness.begin(surroundings.seed().fork("chance").value());
-    Hooks.world = world;
-    Statics.countPlain = false; // Resets the setting of the previous simulation.
+    JavaRandomness.reset(context.seed().fork("chance").value());
+    Hooks.world = threadScheduler;
+    Statics.countsPlainAccesses = false; // Resets the setting of the previous simulation.
     process =
         new JavaProcess(
             NAME,
@@ -124,16 +124,15 @@ final class JavaClientHost extends ClientHost {
             setup.folder(),
             null,
             setup.log(),
-            new SimulatedClock(
-                SimulatorFaultRates.CALM, surroundings.seed().fork("clock").random()),
+            new SimulatedClock(SimulatorFaultRates.CALM, context.seed().fork("clock").random()),
             unused -> {});
-    process.began(); // Keeps the process alive even when all client threads have exited.
-    JavaRandomness.beginPools();
+    process.onThreadStart(); // Keeps the process alive even when all client threads have exited.
+    JavaRandomness.resetPoolIds();
     EventLoopEtcdClients.Calls calls =
         new EventLoopEtcdClients.Calls(forGrpc(sockets()), addresses);
-    Optional<SystemUnderTest.StatusProbe> threadless =
+    Optional<SystemUnderTest.StatusProbe> eventLoopProbe =
         addresses.keySet().stream()
-            .flatMap(node -> etcdOf(node).stream())
+            .flatMap(node -> etcdDriverOf(node).stream())
             .findFirst()
             .map(etcd -> etcd.statusProbe(calls));
     probes =
@@ -148,27 +147,27 @@ final class JavaClientHost extends ClientHost {
               RoleStatusProbe.of(
                   isolated,
                   addresses,
-                  (ofRole, endpoints) ->
-                      etcdOf(endpoints.keySet().iterator().next()).isPresent()
-                          ? threadless.orElseThrow()
-                          : ofRole.statusProbe(endpoints)));
+                  (roleSystem, endpoints) ->
+                      etcdDriverOf(endpoints.keySet().iterator().next()).isPresent()
+                          ? eventLoopProbe.orElseThrow()
+                          : roleSystem.statusProbe(endpoints)));
         });
   }
 
   /** Runs a part of the cluster's preparation in the process, before any node has started. */
   private <T> T runNow(Callable<T> task) {
-    T result = world.callNow(process(), task);
-    JavaRandomness.beginPools(); // The first run in a JVM creates additional pools.
+    T result = threadScheduler.callNow(process(), task);
+    JavaRandomness.resetPoolIds(); // The first run in a JVM creates additional pools.
     return result;
   }
 
   /** Returns the system with clients that share no state with earlier runs. Runs in the process. */
   private SystemUnderTest isolatedSystem() {
-    SystemUnderTest isolated = OwnClients.of(system);
+    SystemUnderTest isolated = IsolatedClientLoader.isolate(system);
     return tls().isEmpty() ? isolated : isolated.withTls(tls().get()).orElseThrow();
   }
 
-  private Optional<EtcdDriver> etcdOf(String node) {
+  private Optional<EtcdDriver> etcdDriverOf(String node) {
     return EventLoopEtcdClients.etcd(RoleStatusProbe.reporterOf(system, node));
   }
 
@@ -176,49 +175,51 @@ final class JavaClientHost extends ClientHost {
     return new ClientSockets(network(), process());
   }
 
-  private <T> CompletionStage<T> onThread(Callable<CompletionStage<T>> task) {
-    return world.callAsync(process(), task);
+  private <T> CompletionStage<T> callOnSimulatedThread(Callable<CompletionStage<T>> task) {
+    return threadScheduler.callAsync(process(), task);
   }
 
   @Override
   public void setFaultRates(SimulatorFaultRates settings) {
-    world.setFaultRates(settings);
+    threadScheduler.setFaultRates(settings);
   }
 
   @Override
   public Membership membership(Map<String, NodeAddresses> nodes) {
     return new SimulatedMembership(
-        runNow(() -> isolatedSystem().membership(addresses, nodes)), world, process());
+        runNow(() -> isolatedSystem().membership(addresses, nodes)), threadScheduler, process());
   }
 
   @Override
   public CompletionStage<NodeStatus> status(String node) {
-    return etcdOf(node).isPresent() ? probes().status(node) : onThread(() -> probes().status(node));
+    return etcdDriverOf(node).isPresent()
+        ? probes().status(node)
+        : callOnSimulatedThread(() -> probes().status(node));
   }
 
   @Override
   public CompletionStage<Void> checkHealth(String node) {
-    return onThread(() -> probes().checkHealth(node));
+    return callOnSimulatedThread(() -> probes().checkHealth(node));
   }
 
   @Override
   public CompletionStage<Optional<String>> version() {
-    return onThread(probes()::version);
+    return callOnSimulatedThread(probes()::version);
   }
 
   @Override
   public CompletionStage<Optional<String>> version(String node) {
-    return onThread(() -> probes().version(node));
+    return callOnSimulatedThread(() -> probes().version(node));
   }
 
   @Override
   public CompletionStage<String> metrics(String node, Duration timeout) {
-    return onThread(() -> probes().metrics(node, timeout));
+    return callOnSimulatedThread(() -> probes().metrics(node, timeout));
   }
 
   @Override
-  public <T> CompletionStage<T> carryOut(Callable<T> task) {
-    return onThread(() -> CompletableFuture.completedFuture(task.call()));
+  public <T> CompletionStage<T> runBlocking(Callable<T> task) {
+    return callOnSimulatedThread(() -> CompletableFuture.completedFuture(task.call()));
   }
 
   @Override
@@ -229,7 +230,7 @@ final class JavaClientHost extends ClientHost {
     Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
     addresses.forEach((node, address) -> endpoints.put(node, new ClientEndpoint.Address(address)));
     return new ThreadedClients(
-        world.callNow(process(), () -> isolatedSystem().clientsOf(endpoints, timeout)));
+        threadScheduler.callNow(process(), () -> isolatedSystem().clientsOf(endpoints, timeout)));
   }
 
   /** Runs the methods of a client factory, and those of its clients, on simulated threads. */
@@ -248,12 +249,12 @@ final class JavaClientHost extends ClientHost {
 
     @Override
     public CompletionStage<Client> open(String node) {
-      return onThread(() -> delegate.open(node)).thenApply(ThreadedClient::new);
+      return callOnSimulatedThread(() -> delegate.open(node)).thenApply(ThreadedClient::new);
     }
 
     @Override
     public void close() {
-      world.spawn(process(), "closing", delegate::close);
+      threadScheduler.spawn(process(), "closing", delegate::close);
     }
   }
 
@@ -267,7 +268,7 @@ final class JavaClientHost extends ClientHost {
 
     @Override
     public CompletionStage<Outcome> invoke(Operation operation) {
-      return onThread(() -> delegate.invoke(operation));
+      return callOnSimulatedThread(() -> delegate.invoke(operation));
     }
 
     @Override
@@ -277,7 +278,7 @@ final class JavaClientHost extends ClientHost {
 
     @Override
     public CompletionStage<Void> close() {
-      return onThread(delegate::close);
+      return callOnSimulatedThread(delegate::close);
     }
   }
 
@@ -285,8 +286,8 @@ final class JavaClientHost extends ClientHost {
   public void close() throws IOException {
     if (process != null) {
       process.kill();
-      files.forget(process);
-      world.forget(process);
+      files.closeAllOf(process);
+      threadScheduler.discardThreads(process);
     }
     Hooks.world = null;
   }

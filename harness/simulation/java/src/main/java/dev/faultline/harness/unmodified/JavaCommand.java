@@ -3,7 +3,7 @@ package dev.faultline.harness.unmodified;
 import dev.faultline.harness.CompiledSource;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
-import dev.faultline.harness.simulation.programs.PatchedJvm.OtherProgramException;
+import dev.faultline.harness.simulation.programs.PatchedJvm.UnsupportedProgramException;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.machine.Program;
 import java.io.File;
@@ -45,10 +45,11 @@ record JavaCommand(
     Optional<String> release) {
 
   /** Options that grant access to a package. Exporting is treated as opening, which grants more. */
-  private static final List<String> OPENING = List.of("--add-opens", "--add-exports");
+  private static final List<String> PACKAGE_ACCESS_OPTIONS =
+      List.of("--add-opens", "--add-exports");
 
   /** Options whose value is the next argument. */
-  private static final List<String> WITH_VALUE =
+  private static final List<String> OPTIONS_WITH_VALUE =
       List.of(
           "--add-opens",
           "--add-exports",
@@ -73,7 +74,7 @@ record JavaCommand(
    * Matches the options that the simulator ignores although they could change a program's
    * behaviour.
    */
-  private static final Pattern PASSED_OVER =
+  private static final Pattern IGNORED_OPTIONS =
       Pattern.compile(
           "(--add-modules|--limit-modules|--patch-module|--upgrade-module-path"
               + "|-Xbootclasspath|-esa|-enablesystemassertions).*");
@@ -84,7 +85,7 @@ record JavaCommand(
    * The environment variable that tells the bundled server that it need not set up a parent-death
    * signal.
    */
-  private static final String ENDS_WITH_PARENT = "FAULTLINE_PARENT_DEATH_SIGNAL";
+  private static final String PARENT_DEATH_SIGNAL_VARIABLE = "FAULTLINE_PARENT_DEATH_SIGNAL";
 
   /** Returns a command that has only a class path and an environment. */
   static JavaCommand ofClassPath(String entries, Map<String, String> environment) {
@@ -118,7 +119,7 @@ record JavaCommand(
   static JavaCommand of(Launch launch) throws EnvironmentException {
     List<String> argv = launch.words();
     if (!isJava(launch)) {
-      throw otherProgram(
+      throw unsupportedProgramError(
           "nodes are started by '" + program(launch) + "', which is not a java command");
     }
     Map<String, String> properties = new LinkedHashMap<>();
@@ -131,44 +132,46 @@ record JavaCommand(
       if (argument.equals("-cp")
           || argument.equals("-classpath")
           || argument.equals("--class-path")) {
-        entries = value(argv, ++next);
+        entries = optionValue(argv, ++next);
       } else if (argument.startsWith("--class-path=")) {
         entries = argument.substring("--class-path=".length());
       } else if (argument.equals("-jar")) {
-        jar = value(argv, ++next);
+        jar = optionValue(argv, ++next);
       } else if (argument.startsWith("-D")) {
         String[] pair = argument.substring(2).split("=", 2);
         properties.put(pair[0], pair.length == 1 ? "" : pair[1]);
       } else if (argument.equals("-m")
           || argument.equals("--module")
           || argument.startsWith("-javaagent")) {
-        throw otherProgram(
+        throw unsupportedProgramError(
             "nodes are started with '" + argument + "', which the Java simulator does not support");
       } else {
         options.add(
-            WITH_VALUE.contains(argument) ? argument + "=" + value(argv, ++next) : argument);
+            OPTIONS_WITH_VALUE.contains(argument)
+                ? argument + "=" + optionValue(argv, ++next)
+                : argument);
       }
     }
-    Optional<String> release = otherRelease(argv.getFirst());
+    Optional<String> release = releaseIfDifferent(argv.getFirst());
     if (jar != null) {
       return ofJar(
           jar, properties, launch.environment(), argv.subList(next, argv.size()), options, release);
     }
     if (next < argv.size() && argv.get(next).startsWith("@")) {
-      throw otherProgram(
+      throw unsupportedProgramError(
           "nodes are started with the argument file "
               + argv.get(next)
               + ", which the Java simulator does not support");
     }
     if (next >= argv.size()) {
-      throw refusal(
+      throw commandError(
           "the command that starts the nodes has no main class: " + String.join(" ", argv));
     }
     List<String> classPath = classPathEntries(entries == null ? "." : entries);
     String main = argv.get(next);
     if (main.endsWith(".java")) {
       CompiledSource compiled =
-          compiled(
+          compile(
               Path.of(main), String.join(File.pathSeparator, classPath), options.contains(PREVIEW));
       classPath.addFirst(compiled.directory().toString());
       main = compiled.mainClass();
@@ -187,16 +190,16 @@ record JavaCommand(
    * Returns the JDK packages that are opened or exported to the program, each as {@code
    * module/package}.
    */
-  List<String> opened() {
+  List<String> openedPackages() {
     return options.stream()
         .map(option -> option.split("=", -1)) // The last part, the target module, is ignored.
-        .filter(parts -> parts.length > 1 && OPENING.contains(parts[0]))
+        .filter(parts -> parts.length > 1 && PACKAGE_ACCESS_OPTIONS.contains(parts[0]))
         .map(parts -> parts[1])
         .toList();
   }
 
   /** Returns the options that enable or disable assertions, in order. */
-  List<String> assertions() {
+  List<String> assertionOptions() {
     return options.stream().filter(ASSERTIONS.asMatchPredicate()).toList();
   }
 
@@ -213,9 +216,9 @@ record JavaCommand(
     release.ifPresent(other ->
         differences.add(
             "running on Java " + Runtime.version().feature() + " instead of Java " + other));
-    List<String> passedOver = options.stream().filter(PASSED_OVER.asMatchPredicate()).toList();
-    if (!passedOver.isEmpty()) {
-      differences.add("these JVM options are ignored: " + String.join(" ", passedOver));
+    List<String> ignored = options.stream().filter(IGNORED_OPTIONS.asMatchPredicate()).toList();
+    if (!ignored.isEmpty()) {
+      differences.add("these JVM options are ignored: " + String.join(" ", ignored));
     }
     return differences;
   }
@@ -224,13 +227,13 @@ record JavaCommand(
    * Reads the version of {@code java} from its JDK's {@code release} file. Returns empty if the
    * version is unknown or has the same feature release as this JVM.
    */
-  private static Optional<String> otherRelease(String java) {
+  private static Optional<String> releaseIfDifferent(String java) {
     try {
       Path program = new Program(java, "").onPath().orElse(Path.of(java)).toRealPath();
       Path home = program.resolve("../..").normalize();
-      Matcher named = RELEASE.matcher(Files.readString(home.resolve("release")));
-      return named.find()
-          ? Optional.of(named.group(1))
+      Matcher matcher = RELEASE.matcher(Files.readString(home.resolve("release")));
+      return matcher.find()
+          ? Optional.of(matcher.group(1))
               .filter(other -> !other.split("\\D", 2)[0].equals("" + Runtime.version().feature()))
           : Optional.empty();
     } catch (IOException unused) {
@@ -239,24 +242,24 @@ record JavaCommand(
   }
 
   /** Compiles a source-file program, as {@code java File.java} does. */
-  private static CompiledSource compiled(Path source, String classPath, boolean hasPreview)
+  private static CompiledSource compile(Path source, String classPath, boolean hasPreview)
       throws EnvironmentException {
     try {
-      Path cache = FileTree.cache().resolve("programs");
+      Path cache = FileTree.cacheDirectory().resolve("programs");
       List<String> options =
           hasPreview ? List.of(PREVIEW, "--release", "" + Runtime.version().feature()) : List.of();
       return CompiledSource.of(source, classPath, classPath, cache, options);
     } catch (CompiledSource.DoesNotCompileException e) {
-      throw refusal(source + " does not compile:\n" + e.getMessage());
+      throw commandError(source + " does not compile:\n" + e.getMessage());
     } catch (IOException e) {
-      throw refusal(source + " cannot be compiled: " + e);
+      throw commandError(source + " cannot be compiled: " + e);
     }
   }
 
   private static JavaCommand ofJar(
       String jar,
       Map<String, String> properties,
-      Map<String, String> added,
+      Map<String, String> variables,
       List<String> arguments,
       List<String> options,
       Optional<String> release)
@@ -266,22 +269,22 @@ record JavaCommand(
           file.getManifest() == null ? new Attributes() : file.getManifest().getMainAttributes();
       String main = attributes.getValue(Attributes.Name.MAIN_CLASS);
       if (main == null) {
-        throw refusal(jar + " has no Main-Class in its manifest");
+        throw commandError(jar + " has no Main-Class in its manifest");
       }
       return new JavaCommand(
           List.of(jar),
           properties,
-          environment(added),
+          environment(variables),
           main,
           List.copyOf(arguments),
-          Stream.concat(options.stream(), openedBy(attributes)).toList(),
+          Stream.concat(options.stream(), manifestOpenOptions(attributes)).toList(),
           release);
     } catch (IOException e) {
-      throw refusal(jar + " cannot be read: " + e.getMessage());
+      throw commandError(jar + " cannot be read: " + e.getMessage());
     }
   }
 
-  private static Stream<String> openedBy(Attributes attributes) {
+  private static Stream<String> manifestOpenOptions(Attributes attributes) {
     return Stream.of("Add-Opens", "Add-Exports")
         .map(attributes::getValue)
         .filter(Objects::nonNull)
@@ -293,26 +296,27 @@ record JavaCommand(
    * Returns the process's environment. It inherits nothing from this JVM's, which varies between
    * machines.
    */
-  private static Map<String, String> environment(Map<String, String> added) {
-    Map<String, String> environment = new LinkedHashMap<>(added);
-    environment.put(ENDS_WITH_PARENT, "KILL");
+  private static Map<String, String> environment(Map<String, String> variables) {
+    Map<String, String> environment = new LinkedHashMap<>(variables);
+    environment.put(PARENT_DEATH_SIGNAL_VARIABLE, "KILL");
     return environment;
   }
 
-  private static String value(List<String> argv, int index) throws EnvironmentException {
+  private static String optionValue(List<String> argv, int index) throws EnvironmentException {
     if (index >= argv.size()) {
-      throw refusal("the command that starts the nodes ends with an option that needs a value");
+      throw commandError(
+          "the command that starts the nodes ends with an option that needs a value");
     }
     return argv.get(index);
   }
 
   /** Returns the error for a command that might still run as a Linux program. */
-  private static OtherProgramException otherProgram(String what) {
-    return new OtherProgramException(what, REMEDY);
+  private static UnsupportedProgramException unsupportedProgramError(String problem) {
+    return new UnsupportedProgramException(problem, REMEDY);
   }
 
-  private static EnvironmentException refusal(String why) {
-    return new EnvironmentException(why, REMEDY);
+  private static EnvironmentException commandError(String reason) {
+    return new EnvironmentException(reason, REMEDY);
   }
 
   /**

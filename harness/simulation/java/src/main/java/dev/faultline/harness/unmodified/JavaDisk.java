@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
-  private static final long LONGEST_STALL_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long MAX_STALL_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** Where Linux describes this JVM. See proc(5). */
   private static final Path PROC = Path.of("/proc/self");
@@ -69,44 +69,44 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     long length;
 
     OpenFile(FileDescriptor descriptor, CrashModel model) throws IOException {
-      int number = Jdk.number(descriptor);
+      int fd = Jdk.number(descriptor);
       this.descriptor = descriptor;
-      this.link = link(number);
+      this.link = link(fd);
       this.name = Files.readSymbolicLink(link);
       this.isDataFile = model.contains(name) && Files.isRegularFile(link);
-      this.isSynchronous = isDataFile && (flags(number) & O_DSYNC) != 0;
+      this.isSynchronous = isDataFile && (flags(fd) & O_DSYNC) != 0;
     }
   }
 
-  private final RandomGenerator crashAfterWrite;
-  private final Map<Integer, OpenFile> open = new LinkedHashMap<>();
+  private final RandomGenerator crashAfterWriteRandom;
+  private final Map<Integer, OpenFile> openFiles = new LinkedHashMap<>();
 
   /**
    * The number of writes, renames and deletions per kind of file. A kind is a file name with its
    * numbers masked.
    */
-  private final Map<String, Integer> changes = new LinkedHashMap<>();
+  private final Map<String, Integer> changesByKind = new LinkedHashMap<>();
 
   private long syncs;
 
   /** The thread that is running the model's code, whose file operations are not the node's. */
-  private @Nullable Thread inModel;
+  private @Nullable Thread modelThread;
 
   /**
    * Creates a disk without faults. The other parameters are those of {@link ProgramDisk}.
    *
-   * @param crashAfterWrite decides after which file change the power fails
+   * @param crashAfterWriteRandom decides after which file change the power fails
    */
   JavaDisk(
       Path directory,
       RandomGenerator random,
-      RandomGenerator crashAfterWrite,
-      SimulatorFaultRates world,
+      RandomGenerator crashAfterWriteRandom,
+      SimulatorFaultRates faultRates,
       boolean tracksWrites,
       Runnable onPowerLoss)
       throws IOException {
-    super(directory, DataFile::new, random, world, tracksWrites, onPowerLoss);
-    this.crashAfterWrite = crashAfterWrite;
+    super(directory, DataFile::new, random, faultRates, tracksWrites, onPowerLoss);
+    this.crashAfterWriteRandom = crashAfterWriteRandom;
   }
 
   static Path link(int descriptor) {
@@ -127,26 +127,26 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
    * Returns the file behind {@code descriptor}, or null unless it is a regular file on this disk.
    */
   private @Nullable OpenFile dataFile(FileDescriptor descriptor) throws IOException {
-    int number = Jdk.number(descriptor);
-    if (number < 0) { // The file is closed, which the JDK is about to report.
+    int fd = Jdk.number(descriptor);
+    if (fd < 0) { // The file is closed, which the JDK is about to report.
       return null;
     }
-    OpenFile known = open.get(number);
-    if (known == null || known.descriptor != descriptor) { // The kernel reuses descriptor numbers.
-      known = new OpenFile(descriptor, model());
-      open.put(number, known);
+    OpenFile file = openFiles.get(fd);
+    if (file == null || file.descriptor != descriptor) { // The kernel reuses descriptor numbers.
+      file = new OpenFile(descriptor, model());
+      openFiles.put(fd, file);
     }
-    return known.isDataFile ? known : null;
+    return file.isDataFile ? file : null;
   }
 
   /** Forgets the descriptors of a process that has ended. */
   void forgetDescriptors() {
-    open.clear();
+    openFiles.clear();
   }
 
   /** Returns whether the current thread's file operations are the crash model's, not the node's. */
   boolean isInModel() {
-    return Thread.currentThread().equals(inModel);
+    return Thread.currentThread().equals(modelThread);
   }
 
   private interface ModelCall<T> {
@@ -158,15 +158,15 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   }
 
   private <T> T callModel(ModelCall<T> call) throws IOException {
-    inModel = Thread.currentThread();
+    modelThread = Thread.currentThread();
     try {
       return call.call();
     } finally {
-      inModel = null;
+      modelThread = null;
     }
   }
 
-  private void report(ModelChange change) throws IOException {
+  private void updateModel(ModelChange change) throws IOException {
     callModel(() -> {
       change.run();
       return true;
@@ -190,7 +190,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
             ? Files.size(file.link)
             : position >= 0 ? position : Jdk.seek(descriptor, -1);
     file.length = length;
-    report(() -> model().beforeWrite(file.link, file.position, length));
+    updateModel(() -> model().beforeWrite(file.link, file.position, length));
   }
 
   @Override
@@ -198,7 +198,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     OpenFile file = tracksWrites() ? dataFile(descriptor) : null;
     if (file != null) {
       file.length = 0;
-      report(() -> model().beforeResize(file.link, size));
+      updateModel(() -> model().beforeResize(file.link, size));
     }
   }
 
@@ -209,7 +209,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
       if (rejectsWrite()) {
         throw new IOException(FileHooks.NO_SPACE);
       }
-      report(() -> model().beforeWrite(link, 0, Long.MAX_VALUE));
+      updateModel(() -> model().beforeWrite(link, 0, Long.MAX_VALUE));
     }
   }
 
@@ -217,7 +217,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   public void beforeMap(FileDescriptor descriptor, long position, long length) throws IOException {
     OpenFile file = tracksWrites() ? dataFile(descriptor) : null;
     if (file != null) {
-      report(() -> model().beforeMap(file.link, position, length));
+      updateModel(() -> model().beforeMap(file.link, position, length));
     }
   }
 
@@ -244,7 +244,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
       return;
     }
     if (truncates && Files.isRegularFile(real, LinkOption.NOFOLLOW_LINKS)) {
-      report(() -> model().beforeResize(real, 0));
+      updateModel(() -> model().beforeResize(real, 0));
     } else if (creates) {
       beforeCreate(path, real);
     }
@@ -262,14 +262,14 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     if (!Files.exists(real, LinkOption.NOFOLLOW_LINKS) && rejectsWrite()) {
       throw new FileSystemException(path, null, FileHooks.NO_SPACE);
     }
-    report(() -> model().beforeCreate(real));
+    updateModel(() -> model().beforeCreate(real));
   }
 
   @Override
   public void beforeRemove(String path) throws IOException {
     Path real = resolve(path, /* followsLink= */ false);
     if (real != null) {
-      report(() -> model().beforeRemove(real));
+      updateModel(() -> model().beforeRemove(real));
     }
   }
 
@@ -278,9 +278,9 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     Path source = resolve(from, /* followsLink= */ false);
     Path target = resolve(to, /* followsLink= */ false);
     if (source != null && target != null) {
-      report(() -> model().beforeRename(source, target));
+      updateModel(() -> model().beforeRename(source, target));
     } else if (source != null || target != null) {
-      report(model()::syncAll); // A move between disks cannot be undone.
+      updateModel(model()::syncAll); // A move between disks cannot be undone.
     }
   }
 
@@ -306,13 +306,13 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
    */
   @Override
   public void afterChange(String path) {
-    double share = world().rate(SimulatorFault.CRASH_AFTER_WRITE);
-    if (share == 0) {
+    double probability = faultRates().rate(SimulatorFault.CRASH_AFTER_WRITE);
+    if (probability == 0) {
       return;
     }
     String kind = Path.of(path).getFileName().toString().replaceAll("\\d+", "#");
-    int before = changes.merge(kind, 1, Integer::sum) - 1;
-    if (crashAfterWrite.nextDouble() < share / (1 + before / HALVING_CHANGES)) {
+    int earlierChanges = changesByKind.merge(kind, 1, Integer::sum) - 1;
+    if (crashAfterWriteRandom.nextDouble() < probability / (1 + earlierChanges / HALVING_CHANGES)) {
       requestPowerLoss();
       sleepUntil(System.nanoTime() + POWER_FAILURE_NANOS);
     }
@@ -320,14 +320,14 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   /** Undoes the end of the write that has just completed; see {@link CrashModel#interruptWrite}. */
   void interruptWrite(FileDescriptor descriptor) throws IOException {
-    report(() -> interruptWrite(link(Jdk.number(descriptor))));
+    updateModel(() -> interruptWrite(link(Jdk.number(descriptor))));
   }
 
   // Syncs.
 
   /** Drops the changes that an fsync would have made durable, as Linux does if it fails. */
   void failSync(FileDescriptor descriptor) throws IOException {
-    report(() -> model().fail(syncOfFile(link(Jdk.number(descriptor)))));
+    updateModel(() -> model().fail(syncOfFile(link(Jdk.number(descriptor)))));
   }
 
   /** Returns the first file of this disk that is mapped in a range of memory, or null. */
@@ -354,12 +354,13 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     syncs++;
     countSync();
     long stallNanos =
-        world().occurs(SimulatorFault.STALL, random())
-            ? stall(random().nextLong(LONGEST_STALL_NANOS))
+        faultRates().occurs(SimulatorFault.STALL, random())
+            ? stall(random().nextLong(MAX_STALL_NANOS))
             : 0;
-    long endNanos = System.nanoTime() + random().nextLong(world().syncNanos()) + 1 + stallNanos;
+    long endNanos =
+        System.nanoTime() + random().nextLong(faultRates().maxSyncNanos()) + 1 + stallNanos;
     if (canLosePower) {
-      mayLosePower();
+      maybeLosePower();
     }
     sleepUntil(endNanos);
     finish(sync);
@@ -390,11 +391,12 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     Runnable wake = () -> LockSupport.unpark(thread);
     long startNanos = System.nanoTime();
     boolean isInterrupted = false;
-    for (long left;
-        (left = faults().syncDelay().toNanos() - (System.nanoTime() - startNanos)) > 0; ) {
+    for (long remainingNanos;
+        (remainingNanos = faults().syncDelay().toNanos() - (System.nanoTime() - startNanos))
+            > 0; ) {
       isInterrupted |= Thread.interrupted(); // An interrupt does not end an fsync.
       addFaultListener(wake);
-      LockSupport.parkNanos(left);
+      LockSupport.parkNanos(remainingNanos);
       removeFaultListener(wake);
     }
     if (isInterrupted) {
@@ -403,8 +405,8 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   }
 
   private static void sleepUntil(long endNanos) {
-    for (long left; (left = endNanos - System.nanoTime()) > 0; ) {
-      LockSupport.parkNanos(left);
+    for (long remainingNanos; (remainingNanos = endNanos - System.nanoTime()) > 0; ) {
+      LockSupport.parkNanos(remainingNanos);
     }
   }
 }

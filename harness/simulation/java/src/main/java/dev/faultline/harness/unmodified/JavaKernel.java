@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 final class JavaKernel implements Kernel {
 
   /** The length of the "get" or "set" prefix in the name of a native method for a socket option. */
-  private static final int VERB = "get".length();
+  private static final int ACCESSOR_PREFIX_LENGTH = "get".length();
 
   /** The size in bytes of each of the two fields of a {@code struct iovec}. */
   private static final int IOVEC_FIELD_BYTES = 8;
@@ -72,15 +72,15 @@ final class JavaKernel implements Kernel {
   }
 
   private final LoopbackNetwork network;
-  private final JavaFiles files;
+  private final JavaFdTable files;
 
-  JavaKernel(LoopbackNetwork network, JavaFiles files) {
+  JavaKernel(LoopbackNetwork network, JavaFdTable files) {
     this.network = network;
     this.files = files;
   }
 
-  private static JavaProcess here() {
-    return JavaWorld.current().process();
+  private static JavaProcess currentProcess() {
+    return JavaThreadScheduler.current().process();
   }
 
   private Descriptor get(FileDescriptor file) throws SocketException {
@@ -95,24 +95,24 @@ final class JavaKernel implements Kernel {
     return (StreamSocket) get(file);
   }
 
-  private UdpSocket datagrams(FileDescriptor file) throws SocketException {
+  private UdpSocket udpSocket(FileDescriptor file) throws SocketException {
     return (UdpSocket) get(file);
   }
 
   private static SocketException socketException(int error) {
-    return new SocketException(Errno.text(error));
+    return new SocketException(Errno.message(error));
   }
 
-  /** Throws a SocketException if {@code answer} is a negative errno. */
-  private static void check(int answer) throws SocketException {
-    if (answer < 0) {
-      throw socketException(answer);
+  /** Throws a SocketException if {@code result} is a negative errno. */
+  private static void check(int result) throws SocketException {
+    if (result < 0) {
+      throw socketException(result);
     }
   }
 
-  private static void checkBound(int answer) throws BindException {
-    if (answer < 0) {
-      throw new BindException(Errno.text(answer));
+  private static void checkBindResult(int result) throws BindException {
+    if (result < 0) {
+      throw new BindException(Errno.message(result));
     }
   }
 
@@ -120,33 +120,36 @@ final class JavaKernel implements Kernel {
    * Like {@link #check}, but reports EHOSTUNREACH as a NoRouteToHostException that names {@code
    * host}.
    */
-  private static void checkReached(int answer, @Nullable InetAddress host) throws SocketException {
-    if (answer == -Errno.EHOSTUNREACH && host != null) {
+  private static void checkHostReachable(int result, @Nullable InetAddress host)
+      throws SocketException {
+    if (result == -Errno.EHOSTUNREACH && host != null) {
       throw new NoRouteToHostException(
           "there is no " + host.getHostAddress() + " in a simulation, only the loopback address");
     }
-    check(answer);
+    check(result);
   }
 
   // Sockets.
 
   @Override
   public int socket(boolean ipv6, boolean stream, boolean reuse, boolean fastLoopback) {
-    NetworkSocket made =
-        stream ? StreamSocket.create(network, here(), ipv6) : new UdpSocket(network, here(), ipv6);
-    made.set(SOL_SOCKET, SO_REUSEADDR, reuse ? 1 : 0);
-    return files.open(made);
+    NetworkSocket socket =
+        stream
+            ? StreamSocket.create(network, currentProcess(), ipv6)
+            : new UdpSocket(network, currentProcess(), ipv6);
+    socket.setOption(SOL_SOCKET, SO_REUSEADDR, reuse ? 1 : 0);
+    return files.open(socket);
   }
 
   @Override
   public void bind(FileDescriptor file, boolean ipv6, boolean exclusive, InetAddress host, int port)
       throws IOException {
-    checkBound(socket(file).bind(host, port));
+    checkBindResult(socket(file).bind(host, port));
   }
 
   @Override
   public void listen(FileDescriptor file, int backlog) throws IOException {
-    checkBound(stream(file).listen(backlog));
+    checkBindResult(stream(file).listen(backlog));
   }
 
   @Override
@@ -154,10 +157,10 @@ final class JavaKernel implements Kernel {
       throws IOException {
     InetSocketAddress to = new InetSocketAddress(host, port);
     if (get(file) instanceof UdpSocket datagrams) {
-      checkReached(datagrams.connect(to), host);
+      checkHostReachable(datagrams.connect(to), host);
       return 1;
     }
-    checkReached(stream(file).connect(to), host);
+    checkHostReachable(stream(file).connect(to), host);
     return UNAVAILABLE;
   }
 
@@ -175,7 +178,7 @@ final class JavaKernel implements Kernel {
   private static boolean isConnected(StreamSocket socket) throws ConnectException {
     int error = socket.isRefused() ? socket.takeError() : 0;
     if (error != 0) {
-      throw new ConnectException(Errno.text(error));
+      throw new ConnectException(Errno.message(error));
     }
     return socket.isConnected();
   }
@@ -207,9 +210,9 @@ final class JavaKernel implements Kernel {
 
   @Override
   public void shutdown(FileDescriptor file, int how) throws IOException {
-    int answer = stream(file).shutdown(how != 1, how != 0);
-    if (answer != -Errno.ENOTCONN) { // The peer may have just closed the connection.
-      check(answer);
+    int result = stream(file).shutdown(how != 1, how != 0);
+    if (result != -Errno.ENOTCONN) { // The peer may have just closed the connection.
+      check(result);
     }
   }
 
@@ -243,30 +246,31 @@ final class JavaKernel implements Kernel {
 
   @Override
   public int option(FileDescriptor file, boolean converts, int level, int name) throws IOException {
-    return socket(file).get(level, name);
+    return socket(file).getOption(level, name);
   }
 
   @Override
   public void setOption(
       FileDescriptor file, boolean converts, int level, int name, int value, boolean ipv6)
       throws IOException {
-    socket(file).set(level, name, value);
+    socket(file).setOption(level, name, value);
   }
 
   @Override
   public int linuxOption(int file, String name) throws IOException {
     int[] option = linuxOption(name);
-    return ((NetworkSocket) files.get(file)).get(option[0], option[1]);
+    return ((NetworkSocket) files.get(file)).getOption(option[0], option[1]);
   }
 
   @Override
   public void setLinuxOption(int file, int value, String name) throws IOException {
     int[] option = linuxOption(name);
-    ((NetworkSocket) files.get(file)).set(option[0], option[1], value);
+    ((NetworkSocket) files.get(file)).setOption(option[0], option[1], value);
   }
 
   private static int[] linuxOption(String method) {
-    return Objects.requireNonNull(LINUX_OPTIONS.get(method.substring(VERB)), method);
+    return Objects.requireNonNull(
+        LINUX_OPTIONS.get(method.substring(ACCESSOR_PREFIX_LENGTH)), method);
   }
 
   @Override
@@ -283,19 +287,19 @@ final class JavaKernel implements Kernel {
 
   @Override
   public int localSocket() {
-    return files.open(StreamSocket.createLocal(network, here()));
+    return files.open(StreamSocket.createUnix(network, currentProcess()));
   }
 
   @Override
   public void bind(FileDescriptor file, byte[] path) throws IOException {
-    checkBound(network.paths().bind(stream(file), path));
+    checkBindResult(network.unixPaths().bind(stream(file), path));
   }
 
   @Override
   public int connect(FileDescriptor file, byte[] path) throws IOException {
-    int error = network.paths().connect(stream(file), path);
+    int error = network.unixPaths().connect(stream(file), path);
     if (error == -Errno.ECONNREFUSED) {
-      throw new ConnectException(Errno.text(error));
+      throw new ConnectException(Errno.message(error));
     }
     check(error);
     return UNAVAILABLE;
@@ -308,13 +312,13 @@ final class JavaKernel implements Kernel {
     if (next == null) {
       return UNAVAILABLE;
     }
-    path[0] = network.paths().of(next.remote());
+    path[0] = network.unixPaths().pathOf(next.remote());
     return 1;
   }
 
   @Override
   public byte[] localPath(FileDescriptor file) throws IOException {
-    return network.paths().of(stream(file).local());
+    return network.unixPaths().pathOf(stream(file).local());
   }
 
   // Data transfer.
@@ -357,30 +361,30 @@ final class JavaKernel implements Kernel {
             ? sites.send(socket, data)
             : to.write(data);
     if (count < 0 && count != -Errno.EAGAIN) {
-      throw new IOException(Errno.text(count));
+      throw new IOException(Errno.message(count));
     }
     return count < 0 ? UNAVAILABLE : count;
   }
 
   private interface Transfer {
-    int of(long address, int length) throws IOException;
+    int apply(long address, int length) throws IOException;
   }
 
   /**
    * Transfers the buffers of an iovec array in order, and stops at the first short transfer. See
    * readv(2).
    */
-  private static long transfer(long list, int count, Transfer transfer) throws IOException {
+  private static long transfer(long iovecs, int count, Transfer transfer) throws IOException {
     long sum = 0;
     for (int i = 0; i < count; i++) {
-      long entry = list + 2L * IOVEC_FIELD_BYTES * i;
+      long entry = iovecs + 2L * IOVEC_FIELD_BYTES * i;
       int length = Math.toIntExact(Jdk.word(entry + IOVEC_FIELD_BYTES));
-      int done = length == 0 ? 0 : transfer.of(Jdk.word(entry), length);
-      if (done < 0) {
-        return sum == 0 ? done : sum;
+      int transferred = length == 0 ? 0 : transfer.apply(Jdk.word(entry), length);
+      if (transferred < 0) {
+        return sum == 0 ? transferred : sum;
       }
-      sum += done;
-      if (done < length) {
+      sum += transferred;
+      if (transferred < length) {
         return sum;
       }
     }
@@ -389,14 +393,14 @@ final class JavaKernel implements Kernel {
 
   @Override
   public long scatter(FileDescriptor file, long address, int count) throws IOException {
-    Descriptor of = get(file);
-    return transfer(address, count, (from, length) -> read(of, from, length));
+    Descriptor descriptor = get(file);
+    return transfer(address, count, (from, length) -> read(descriptor, from, length));
   }
 
   @Override
   public long gather(FileDescriptor file, long address, int count) throws IOException {
-    Descriptor of = get(file);
-    return transfer(address, count, (from, length) -> write(of, from, length));
+    Descriptor descriptor = get(file);
+    return transfer(address, count, (from, length) -> write(descriptor, from, length));
   }
 
   @Override
@@ -421,7 +425,7 @@ final class JavaKernel implements Kernel {
       FileDescriptor file, long address, int length, long sender, boolean isConnected)
       throws IOException {
     return receive(
-        datagrams(file),
+        udpSocket(file),
         address,
         length,
         from -> {
@@ -439,7 +443,7 @@ final class JavaKernel implements Kernel {
     if (count == -Errno.EAGAIN) {
       return UNAVAILABLE;
     }
-    checkHeard(count);
+    checkPortReachable(count);
     check(count);
     NativeMemory.write(address, data.array(), 0, count);
     return count;
@@ -448,14 +452,14 @@ final class JavaKernel implements Kernel {
   private static int send(UdpSocket from, long address, int length, @Nullable InetSocketAddress to)
       throws IOException {
     int count = from.send(ByteBuffer.wrap(NativeMemory.read(address, length)), to);
-    checkHeard(count);
-    checkReached(count, to == null ? null : to.getAddress());
+    checkPortReachable(count);
+    checkHostReachable(count, to == null ? null : to.getAddress());
     return count;
   }
 
   /** Throws a PortUnreachableException if the result is ECONNREFUSED. */
-  private static void checkHeard(int answer) throws PortUnreachableException {
-    if (answer == -Errno.ECONNREFUSED) {
+  private static void checkPortReachable(int result) throws PortUnreachableException {
+    if (result == -Errno.ECONNREFUSED) {
       throw new PortUnreachableException();
     }
   }
@@ -464,7 +468,7 @@ final class JavaKernel implements Kernel {
   public int send(FileDescriptor file, long address, int length, long target, int targetLength)
       throws IOException {
     return send(
-        datagrams(file),
+        udpSocket(file),
         address,
         length,
         target == 0 ? null : NativeAddress.read(target, targetLength));
@@ -472,7 +476,7 @@ final class JavaKernel implements Kernel {
 
   @Override
   public void disconnect(FileDescriptor file, boolean ipv6) throws IOException {
-    datagrams(file).disconnect();
+    udpSocket(file).disconnect();
   }
 
   private static InetAddress host(int address) throws IOException {
@@ -480,19 +484,23 @@ final class JavaKernel implements Kernel {
   }
 
   @Override
-  public int join(boolean joins, FileDescriptor file, int group, int at, int source)
+  public int join(boolean joins, FileDescriptor file, int group, int networkInterface, int source)
       throws IOException {
-    check(datagrams(file).join(joins, host(group), source == 0 ? null : host(source)));
+    check(udpSocket(file).setMembership(joins, host(group), source == 0 ? null : host(source)));
     return 0;
   }
 
   @Override
   public int join(
-      boolean joins, FileDescriptor file, byte[] group, int at, byte @Nullable [] source)
+      boolean joins,
+      FileDescriptor file,
+      byte[] group,
+      int networkInterface,
+      byte @Nullable [] source)
       throws IOException {
     check(
-        datagrams(file)
-            .join(
+        udpSocket(file)
+            .setMembership(
                 joins,
                 Inet6Address.getByAddress(group),
                 source == null ? null : Inet6Address.getByAddress(source)));
@@ -501,37 +509,37 @@ final class JavaKernel implements Kernel {
 
   @Override
   public void setMulticastHost(FileDescriptor file, int host) throws IOException {
-    socket(file).set(IPPROTO_IP, IP_MULTICAST_IF, host);
+    socket(file).setOption(IPPROTO_IP, IP_MULTICAST_IF, host);
   }
 
   @Override
   public int multicastHost(FileDescriptor file) throws IOException {
-    return socket(file).get(IPPROTO_IP, IP_MULTICAST_IF);
+    return socket(file).getOption(IPPROTO_IP, IP_MULTICAST_IF);
   }
 
   @Override
   public void setMulticastIndex(FileDescriptor file, int index) throws IOException {
-    socket(file).set(IPPROTO_IPV6, IPV6_MULTICAST_IF, index);
+    socket(file).setOption(IPPROTO_IPV6, IPV6_MULTICAST_IF, index);
   }
 
   @Override
   public int multicastIndex(FileDescriptor file) throws IOException {
-    return socket(file).get(IPPROTO_IPV6, IPV6_MULTICAST_IF);
+    return socket(file).getOption(IPPROTO_IPV6, IPV6_MULTICAST_IF);
   }
 
   // Pipes and eventfd.
 
   @Override
   public long pipe(boolean blocking) {
-    PipeEnd source = PipeEnd.create(here());
-    return (long) files.open(source) << Integer.SIZE | files.open(source.other());
+    PipeEnd source = PipeEnd.create(currentProcess());
+    return (long) files.open(source) << Integer.SIZE | files.open(source.writeEnd());
   }
 
   @Override
   public int writeOne(int file, byte data) throws IOException {
     int count = files.get(file).write(ByteBuffer.wrap(new byte[] {data}));
     if (count == -Errno.EPIPE) {
-      throw new IOException(Errno.text(count));
+      throw new IOException(Errno.message(count));
     }
     return count < 0 ? UNAVAILABLE : count;
   }
@@ -551,12 +559,12 @@ final class JavaKernel implements Kernel {
 
   @Override
   public int counter() {
-    return files.open(new EventFd(here(), 0, /* isOneByOne= */ false));
+    return files.open(new EventFd(currentProcess(), 0, /* isOneByOne= */ false));
   }
 
   @Override
   public int count(int file) throws IOException {
-    ((EventFd) files.get(file)).set();
+    ((EventFd) files.get(file)).increment();
     return IOVEC_FIELD_BYTES;
   }
 
@@ -569,49 +577,50 @@ final class JavaKernel implements Kernel {
 
   @Override
   public int selector() {
-    return files.open(new JavaSelector(here()));
+    return files.open(new JavaSelector(currentProcess()));
   }
 
   @Override
   public int watch(int selector, int operation, int file, int events) {
-    Descriptor on = files.find(file);
-    return on != null && files.find(selector) instanceof JavaSelector choice
-        ? -choice.control(operation, file, on, events, file)
+    Descriptor descriptor = files.find(file);
+    return descriptor != null && files.find(selector) instanceof JavaSelector epoll
+        ? -epoll.control(operation, file, descriptor, events, file)
         : Errno.EBADF;
   }
 
   @Override
-  public int select(int selector, long address, int most, int timeoutMillis) throws IOException {
-    JavaSelector choice = (JavaSelector) files.get(selector);
-    return JavaWaits.await(choice, POLLIN, timeoutMillis) == 0
+  public int select(int selector, long address, int maxEvents, int timeoutMillis)
+      throws IOException {
+    JavaSelector epoll = (JavaSelector) files.get(selector);
+    return JavaWaits.await(epoll, POLLIN, timeoutMillis) == 0
         ? 0
-        : choice.copyEvents(address, most);
+        : epoll.copyEvents(address, maxEvents);
   }
 
   @Override
   public void park(int file, int events, long nanos) {
-    Descriptor on = files.find(file);
-    if (on != null) {
-      JavaWaits.park(on, events, nanos);
+    Descriptor descriptor = files.find(file);
+    if (descriptor != null) {
+      JavaWaits.park(descriptor, events, nanos);
     }
   }
 
   @Override
   public void wake(int file) {
-    Descriptor on = files.find(file);
-    if (on != null) {
-      on.notifyWatchers(POLLHUP);
+    Descriptor descriptor = files.find(file);
+    if (descriptor != null) {
+      descriptor.notifyWatchers(POLLHUP);
     }
   }
 
   @Override
   public @Nullable Object defaultGroup() {
-    return files.defaultGroups().get(here().name());
+    return files.defaultGroups().get(currentProcess().name());
   }
 
   @Override
   public void setDefaultGroup(Object group) {
-    files.defaultGroups().put(here().name(), group);
+    files.defaultGroups().put(currentProcess().name(), group);
   }
 
   // Closing.

@@ -2,9 +2,9 @@ package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.simulation.NodeSnapshot;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.system.Launch;
@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
 final class JavaMachine implements NodeMachine {
 
   /** The exit code of a JVM that has handled SIGTERM. */
-  private static final int TERMINATED = 143;
+  private static final int SIGTERM_EXIT_CODE = 143;
 
   private final Setup setup;
-  private final Surroundings around;
-  private final JavaFiles files;
-  private final JavaWorld world;
+  private final SimulationContext context;
+  private final JavaFdTable files;
+  private final JavaThreadScheduler threadScheduler;
   private JavaCommand command;
   private final JavaDisk disk;
   private @Nullable JavaProcess process;
-  private @Nullable String missed;
+  private @Nullable String unsupportedFeature;
   private @Nullable CallSites sites;
 
   /**
@@ -40,28 +40,32 @@ final class JavaMachine implements NodeMachine {
    *
    * @throws EnvironmentException if the program cannot run inside this JVM
    */
-  JavaMachine(Setup setup, Surroundings around, JavaFiles files, JavaWorld world)
+  JavaMachine(
+      Setup setup,
+      SimulationContext context,
+      JavaFdTable files,
+      JavaThreadScheduler threadScheduler)
       throws EnvironmentException, IOException {
     this.setup = setup;
-    this.around = around;
+    this.context = context;
     this.files = files;
-    this.world = world;
+    this.threadScheduler = threadScheduler;
     this.command = JavaCommand.of(setup.launch());
     this.disk =
         new JavaDisk(
-            setup.folder(),
-            around.seed().fork("disk of " + setup.node()).random(),
-            around.randomStream("blackouts of " + setup.node()),
-            around.settings().calm(),
-            around.breaksDisks()
-                || around.settings().rate(SimulatorFault.POWER_LOSS) > 0
-                || around.settings().rate(SimulatorFault.CRASH_AFTER_WRITE) > 0,
-            setup.powerFails());
-    disk.trace(setup.node(), around, world::now);
+            setup.dataDirectory(),
+            context.seed().fork("disk of " + setup.node()).random(),
+            context.randomStream("blackouts of " + setup.node()),
+            context.faultRates().withDriftOnly(),
+            context.hasDiskFaults()
+                || context.faultRates().rate(SimulatorFault.POWER_LOSS) > 0
+                || context.faultRates().rate(SimulatorFault.CRASH_AFTER_WRITE) > 0,
+            setup.triggerPowerFailure());
+    disk.enableTracing(setup.node(), context, threadScheduler::now);
   }
 
   @Override
-  public List<String> differences() {
+  public List<String> simulationWarnings() {
     return command.differences();
   }
 
@@ -72,27 +76,27 @@ final class JavaMachine implements NodeMachine {
 
   @Override
   public void start() throws IOException {
-    JavaProcess begun =
+    JavaProcess started =
         new JavaProcess(
             setup.node(),
             command,
-            setup.folder(),
+            setup.dataDirectory(),
             disk,
             setup.log(),
             setup.clock(),
-            code -> around.scheduler().post(() -> exited(code)));
+            code -> context.scheduler().post(() -> onExit(code)));
     if (sites != null) {
-      begun.reportCallsTo(sites);
+      started.reportCallsTo(sites);
     }
-    process = begun;
+    process = started;
     disk.onProgramStart();
     JavaCommand installed = command;
-    world.start(begun, () -> begun.main(installed));
+    threadScheduler.start(started, () -> started.runMain(installed));
   }
 
-  private void exited(int code) {
+  private void onExit(int code) {
     if (process != null && process.isDead()) { // Otherwise it was killed in the meantime.
-      setup.exited().accept(code);
+      setup.onExit().accept(code);
     }
   }
 
@@ -101,10 +105,10 @@ final class JavaMachine implements NodeMachine {
     JavaProcess last = process;
     if (last != null) {
       last.kill();
-      files.forget(last);
-      world.forget(last);
+      files.closeAllOf(last);
+      threadScheduler.discardThreads(last);
       disk.forgetDescriptors();
-      missed = last.missed();
+      unsupportedFeature = last.unsupportedFeature();
       process = null;
       disk.onProgramExit();
     }
@@ -114,7 +118,7 @@ final class JavaMachine implements NodeMachine {
   public void terminate() {
     JavaProcess running = process;
     if (running != null && !running.isDead()) {
-      world.start(running, () -> running.exit(TERMINATED));
+      threadScheduler.start(running, () -> running.exit(SIGTERM_EXIT_CODE));
     }
   }
 
@@ -124,7 +128,7 @@ final class JavaMachine implements NodeMachine {
   }
 
   @Override
-  public void forgetUnsyncedWrites() throws IOException {
+  public void makeWritesDurable() throws IOException {
     disk.model().forgetAll();
   }
 
@@ -154,7 +158,7 @@ final class JavaMachine implements NodeMachine {
   @Override
   public void setFaultRates(SimulatorFaultRates settings) {
     try {
-      disk.applySettings(settings);
+      disk.setFaultRates(settings);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -194,22 +198,24 @@ final class JavaMachine implements NodeMachine {
   }
 
   @Override
-  public long syncs() {
+  public long syncCount() {
     return disk.syncs();
   }
 
   @Override
-  public boolean hasDiskRefused() {
+  public boolean hasDiskFailed() {
     return disk.hasReturnedError();
   }
 
   @Override
-  public @Nullable String missed() {
-    return hadNoMemory() ? "memory; raise the heap size with FAULTLINE_HEAP" : missed;
+  public @Nullable String unsupportedFeature() {
+    return ranOutOfMemory()
+        ? "memory; raise the heap size with FAULTLINE_HEAP"
+        : unsupportedFeature;
   }
 
   /** Returns whether the node's log shows an OutOfMemoryError. All nodes share this JVM's heap. */
-  private boolean hadNoMemory() {
+  private boolean ranOutOfMemory() {
     try (Stream<String> lines = Files.lines(setup.log(), StandardCharsets.ISO_8859_1)) {
       return lines.anyMatch(line -> line.contains("java.lang.OutOfMemoryError"));
     } catch (IOException e) {

@@ -3,15 +3,15 @@ package dev.faultline.harness.unmodified;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.unmodified.hooks.Classes;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
-import dev.faultline.harness.unmodified.hooks.Hashes;
 import dev.faultline.harness.unmodified.hooks.Hooks;
+import dev.faultline.harness.unmodified.hooks.IdentityHashes;
 import dev.faultline.harness.unmodified.hooks.Jdk;
 import dev.faultline.harness.unmodified.hooks.Kernel;
 import dev.faultline.harness.unmodified.hooks.Links;
-import dev.faultline.harness.unmodified.hooks.Machine;
-import dev.faultline.harness.unmodified.hooks.Monitors;
-import dev.faultline.harness.unmodified.hooks.Reached;
-import dev.faultline.harness.unmodified.hooks.Sockets;
+import dev.faultline.harness.unmodified.hooks.MachineHooks;
+import dev.faultline.harness.unmodified.hooks.MethodCoverageMap;
+import dev.faultline.harness.unmodified.hooks.MonitorHooks;
+import dev.faultline.harness.unmodified.hooks.SocketHooks;
 import dev.faultline.harness.unmodified.hooks.Statics;
 import dev.faultline.harness.unmodified.hooks.Threads;
 import java.io.IOException;
@@ -53,16 +53,16 @@ import org.objectweb.asm.Type;
 final class JavaPatch {
 
   /** Thrown if this JDK lacks a member that the patch relies on. */
-  static final class UnknownJavaException extends Exception {
+  static final class UnsupportedJdkException extends Exception {
     private static final long serialVersionUID = 1;
 
-    UnknownJavaException(String missing) {
+    UnsupportedJdkException(String missing) {
       super(missing);
     }
   }
 
   /** The modules other than java.base whose threads and clocks a server may use. */
-  private static final List<String> OTHERS =
+  private static final List<String> OTHER_MODULES =
       List.of(
           "java.logging",
           "java.management",
@@ -76,27 +76,28 @@ final class JavaPatch {
    * Classes in those modules whose static state is specific to a program, and so must be per
    * process. This includes their nested classes.
    */
-  private static final List<String> OF_PROGRAMS =
+  private static final List<String> PER_PROCESS_CLASSES =
       List.of("java/sql/DriverManager", "java/util/logging/LogManager");
 
   /** Classes that must not be patched, because the JVM binds their native methods itself. */
-  private static final List<String> BOUND = List.of("java/lang/System", "jdk/internal/misc/VM");
+  private static final List<String> UNPATCHABLE_CLASSES =
+      List.of("java/lang/System", "jdk/internal/misc/VM");
 
   /** The hook classes that patched code calls, which are added to java.base. */
-  private static final List<String> HOOKS =
-      all(
+  private static final List<String> HOOK_CLASSES =
+      nestMemberNames(
           Hooks.class,
           Classes.class,
           FileHooks.class,
-          Hashes.class,
+          IdentityHashes.class,
           Statics.class,
           Links.class,
-          Machine.class,
-          Monitors.class,
+          MachineHooks.class,
+          MonitorHooks.class,
           Jdk.class,
           Kernel.class,
-          Reached.class,
-          Sockets.class,
+          MethodCoverageMap.class,
+          SocketHooks.class,
           Threads.class);
 
   private static final String JDK = Type.getInternalName(Jdk.class);
@@ -107,7 +108,7 @@ final class JavaPatch {
   static final String HOSTS = "hosts";
 
   /** Returns the name of a member in the format that the tables use. */
-  private static String name(String owner, String member, String descriptor) {
+  private static String memberName(String owner, String member, String descriptor) {
     String name = Type.getObjectType(owner).getClassName() + "." + member;
     return descriptor.charAt(0) == '('
         ? Arrays.stream(Type.getArgumentTypes(descriptor))
@@ -116,13 +117,13 @@ final class JavaPatch {
         : name;
   }
 
-  private final MethodEntryHooks entries = new MethodEntryHooks();
-  private final JdkAccessors doors = new JdkAccessors();
-  private final Map<String, ClassMetadata> outlines = new HashMap<>();
-  private final Path into;
+  private final MethodEntryHooks entryHooks = new MethodEntryHooks();
+  private final JdkAccessors accessors = new JdkAccessors();
+  private final Map<String, ClassMetadata> metadataCache = new HashMap<>();
+  private final Path outputDirectory;
 
-  private JavaPatch(Path into) {
-    this.into = into;
+  private JavaPatch(Path outputDirectory) {
+    this.outputDirectory = outputDirectory;
   }
 
   /**
@@ -130,24 +131,24 @@ final class JavaPatch {
    * module. Generates the classes unless they are cached.
    *
    * @param cache the directory in which patches are cached
-   * @throws UnknownJavaException if this JDK lacks a member that must be patched
+   * @throws UnsupportedJdkException if this JDK lacks a member that must be patched
    */
-  static Path in(Path cache) throws IOException, UnknownJavaException {
+  static Path getOrCreate(Path cache) throws IOException, UnsupportedJdkException {
     Path folder = cache.resolve("java-" + Runtime.version() + "-" + Long.toHexString(checksum()));
     if (Files.isDirectory(folder)) {
       return folder;
     }
     Files.createDirectories(cache);
-    Path made = Files.createTempDirectory(cache, "java-");
+    Path staging = Files.createTempDirectory(cache, "java-");
     try {
-      new JavaPatch(made).write();
-      Files.move(made, folder, StandardCopyOption.ATOMIC_MOVE);
+      new JavaPatch(staging).write();
+      Files.move(staging, folder, StandardCopyOption.ATOMIC_MOVE);
     } catch (FileSystemException e) {
       if (!Files.isDirectory(folder)) { // Otherwise another JVM has created it first.
         throw e;
       }
     } finally {
-      FileTree.delete(made);
+      FileTree.delete(staging);
     }
     return folder;
   }
@@ -159,7 +160,7 @@ final class JavaPatch {
   private static long checksum() throws IOException {
     CRC32 sum = new CRC32();
     for (String name :
-        all(
+        nestMemberNames(
             JavaPatch.class,
             JdkAccessors.class,
             MethodEntryHooks.class,
@@ -170,23 +171,23 @@ final class JavaPatch {
             SharedClass.class,
             SharedMethod.class,
             SocketPatch.class)) {
-      sum.update(own(name));
+      sum.update(readHarnessClass(name));
     }
-    for (String name : HOOKS) {
-      sum.update(own(name));
+    for (String name : HOOK_CLASSES) {
+      sum.update(readHarnessClass(name));
     }
     return sum.getValue();
   }
 
   /** Returns the internal names of {@code types} and their nested classes. */
-  private static List<String> all(Class<?>... types) {
+  private static List<String> nestMemberNames(Class<?>... types) {
     return Arrays.stream(types)
         .flatMap(type -> Arrays.stream(type.getNestMembers()))
         .map(Type::getInternalName)
         .toList();
   }
 
-  private static byte[] own(String name) throws IOException {
+  private static byte[] readHarnessClass(String name) throws IOException {
     try (InputStream in = JavaPatch.class.getResourceAsStream("/" + name + ".class")) {
       if (in == null) {
         throw new IOException("the class " + name + " is missing");
@@ -195,69 +196,77 @@ final class JavaPatch {
     }
   }
 
-  private void write() throws IOException, UnknownJavaException {
-    Files.writeString(into.resolve(HOSTS), "127.0.0.1 localhost\n");
+  private void write() throws IOException, UnsupportedJdkException {
+    Files.writeString(outputDirectory.resolve(HOSTS), "127.0.0.1 localhost\n");
     Path modules = FileSystems.getFileSystem(URI.create("jrt:/")).getPath("modules");
     SocketPatch sockets = new SocketPatch();
-    rewrite("java.base", modules.resolve("java.base"), bytes -> base(sockets.rewrite(bytes)));
+    rewrite(
+        "java.base",
+        modules.resolve("java.base"),
+        bytes -> rewriteJavaBase(sockets.rewrite(bytes)));
     rewrite("jdk.net", modules.resolve("jdk.net"), sockets::rewrite);
-    for (String module : OTHERS) {
+    for (String module : OTHER_MODULES) {
       if (Files.exists(modules.resolve(module))) {
         rewrite(
             module,
             modules.resolve(module),
             bytes ->
-                isOfPrograms(new ClassReader(bytes).getClassName())
-                    ? Rewriter.shared(bytes, this::outline)
-                    : ManagementPatch.of(Rewriter.outsideOfBase(bytes, false)));
+                isPerProcess(new ClassReader(bytes).getClassName())
+                    ? Rewriter.rewriteShared(bytes, this::metadata)
+                    : ManagementPatch.rewrite(Rewriter.rewriteOutsideJavaBase(bytes, false)));
       }
     }
     Optional<String> missing =
-        Stream.concat(sockets.missing(), Stream.concat(entries.missing(), doors.missing()))
+        Stream.concat(sockets.missing(), Stream.concat(entryHooks.missing(), accessors.missing()))
             .findFirst();
     if (missing.isPresent()) {
-      throw new UnknownJavaException(missing.get());
+      throw new UnsupportedJdkException(missing.get());
     }
-    for (String name : HOOKS) {
-      store("java.base", name, name.equals(JDK) ? doors.written(own(name)) : own(name));
+    for (String name : HOOK_CLASSES) {
+      store(
+          "java.base",
+          name,
+          name.equals(JDK)
+              ? accessors.generateAccessors(readHarnessClass(name))
+              : readHarnessClass(name));
     }
   }
 
-  private static boolean isOfPrograms(String name) {
-    return OF_PROGRAMS.contains(name.split("\\$", 2)[0]);
+  private static boolean isPerProcess(String name) {
+    return PER_PROCESS_CLASSES.contains(name.split("\\$", 2)[0]);
   }
 
   /**
    * Returns the metadata of a JDK class whose static state is per process, or null for any other
    * class.
    */
-  private @Nullable ClassMetadata outline(String name) {
-    if (!isOfPrograms(name)) {
+  private @Nullable ClassMetadata metadata(String name) {
+    if (!isPerProcess(name)) {
       return null;
     }
-    ClassMetadata known = outlines.get(name);
-    if (known == null) {
+    ClassMetadata cached = metadataCache.get(name);
+    if (cached == null) {
       try (InputStream in = ClassLoader.getSystemResourceAsStream(name + ".class")) {
-        known = new ClassMetadata(Objects.requireNonNull(in).readAllBytes(), this::outline);
+        cached = new ClassMetadata(Objects.requireNonNull(in).readAllBytes(), this::metadata);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      outlines.put(name, known);
+      metadataCache.put(name, cached);
     }
-    return known;
+    return cached;
   }
 
   private void store(String module, String name, byte[] bytes) throws IOException {
-    Path file = into.resolve(module).resolve(name + ".class");
+    Path file = outputDirectory.resolve(module).resolve(name + ".class");
     Files.createDirectories(file.getParent());
     Files.write(file, bytes);
   }
 
-  private interface Rewriting {
-    byte[] of(byte[] bytes);
+  private interface ClassTransform {
+    byte[] apply(byte[] bytes);
   }
 
-  private void rewrite(String module, Path from, Rewriting rewriting) throws IOException {
+  private void rewrite(String module, Path from, ClassTransform transform) throws IOException {
     try (Stream<Path> files = Files.walk(from)) {
       files
           .filter(file -> file.toString().endsWith(".class"))
@@ -265,7 +274,7 @@ final class JavaPatch {
           .forEach(file -> {
             try {
               byte[] bytes = Files.readAllBytes(file);
-              byte[] changed = rewriting.of(bytes);
+              byte[] changed = transform.apply(bytes);
               if (!Arrays.equals(bytes, changed)) {
                 String path = from.relativize(file).toString();
                 store(module, path.substring(0, path.length() - ".class".length()), changed);
@@ -278,33 +287,36 @@ final class JavaPatch {
   }
 
   /** Rewrites a class of java.base. */
-  private byte[] base(byte[] bytes) {
+  private byte[] rewriteJavaBase(byte[] bytes) {
     ClassReader reader = new ClassReader(bytes);
     ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
-    Base base = new Base(reader.getClassName(), writer);
+    JavaBaseVisitor base = new JavaBaseVisitor(reader.getClassName(), writer);
     reader.accept(base, 0);
-    return base.changed.get() && !BOUND.contains(base.name) ? writer.toByteArray() : bytes;
+    return base.changed.get() && !UNPATCHABLE_CLASSES.contains(base.name)
+        ? writer.toByteArray()
+        : bytes;
   }
 
   /** Makes the listed members public, and inserts the listed hook calls into methods. */
-  private final class Base extends ClassVisitor {
+  private final class JavaBaseVisitor extends ClassVisitor {
     private final String name;
-    private final boolean isOpened;
-    private final boolean hasEntries;
+    private final boolean hasAccessors;
+    private final boolean hasEntryHooks;
     private final AtomicBoolean changed;
 
-    Base(String name, ClassVisitor next) {
+    JavaBaseVisitor(String name, ClassVisitor next) {
       super(Opcodes.ASM9, next);
       this.name = name;
-      String beginning = Type.getObjectType(name).getClassName() + ".";
-      this.isOpened = JdkAccessors.areIn(beginning);
-      this.hasEntries = MethodEntryHooks.areIn(beginning);
-      this.changed = new AtomicBoolean(isOpened || hasEntries);
+      String prefix = Type.getObjectType(name).getClassName() + ".";
+      this.hasAccessors = JdkAccessors.hasMemberWithPrefix(prefix);
+      this.hasEntryHooks = MethodEntryHooks.hasMethodWithPrefix(prefix);
+      this.changed = new AtomicBoolean(hasAccessors || hasEntryHooks);
     }
 
-    private int open(int access, String member, String descriptor) {
-      return isOpened
-          ? doors.open(access, name(name, member, descriptor), name, member, descriptor)
+    private int widenAccess(int access, String member, String descriptor) {
+      return hasAccessors
+          ? accessors.widenAccess(
+              access, memberName(name, member, descriptor), name, member, descriptor)
           : access;
     }
 
@@ -318,7 +330,7 @@ final class JavaPatch {
         String @Nullable [] interfaces) {
       super.visit(
           version,
-          isOpened ? access | Opcodes.ACC_PUBLIC : access,
+          hasAccessors ? access | Opcodes.ACC_PUBLIC : access,
           self,
           signature,
           superName,
@@ -333,7 +345,7 @@ final class JavaPatch {
         @Nullable String signature,
         @Nullable Object value) {
       return super.visitField(
-          open(access, member, descriptor), member, descriptor, signature, value);
+          widenAccess(access, member, descriptor), member, descriptor, signature, value);
     }
 
     @Override
@@ -344,12 +356,18 @@ final class JavaPatch {
         @Nullable String signature,
         String @Nullable [] exceptions) {
       MethodVisitor next =
-          Rewriter.inner(
+          Rewriter.redirectInJavaBase(
               name,
               super.visitMethod(
-                  open(access, method, descriptor), method, descriptor, signature, exceptions),
+                  widenAccess(access, method, descriptor),
+                  method,
+                  descriptor,
+                  signature,
+                  exceptions),
               changed);
-      return hasEntries ? entries.before(next, name(name, method, descriptor), descriptor) : next;
+      return hasEntryHooks
+          ? entryHooks.instrument(next, memberName(name, method, descriptor), descriptor)
+          : next;
     }
 
     @Override
@@ -359,7 +377,7 @@ final class JavaPatch {
         // The virtual thread that backs this thread.
         visitField(access, "faultlineBacking", "Ljava/lang/Thread;", null, null);
       } else if (name.equals("java/lang/Class")) {
-        visitField(access, "faultlineHashes", Type.getDescriptor(Hashes.class), null, null);
+        visitField(access, "faultlineHashes", Type.getDescriptor(IdentityHashes.class), null, null);
       }
       super.visitEnd();
     }

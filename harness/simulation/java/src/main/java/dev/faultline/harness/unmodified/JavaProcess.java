@@ -2,7 +2,7 @@ package dev.faultline.harness.unmodified;
 
 import com.google.common.base.Throwables;
 import dev.faultline.harness.simulation.SimulatedClock;
-import dev.faultline.harness.simulation.kernel.Owner;
+import dev.faultline.harness.simulation.kernel.DescriptorOwner;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
@@ -46,10 +46,10 @@ import org.jspecify.annotations.Nullable;
  * properties, environment, clock and standard output. The JVM and its loaded classes are shared
  * with other processes.
  */
-final class JavaProcess implements Hooks.SimulatedProcess, Owner {
+final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
 
   /** The only files outside its own directories that a process may open for writing. */
-  private static final List<String> DEVICES =
+  private static final List<String> WRITABLE_DEVICES =
       List.of(
           "/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/stdout", "/dev/stderr");
 
@@ -76,23 +76,23 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   private @Nullable JavaSiteMonitor sites;
   private final SimulatedClock clock;
   private final PrintStream output;
-  private final IntConsumer exited;
-  private final List<Runnable> held = new ArrayList<>();
+  private final IntConsumer onExit;
+  private final List<Runnable> deferredTasks = new ArrayList<>();
   private final ProcessThreads threads = new ProcessThreads();
   private final ExitHooks exitHooks = new ExitHooks();
   private final Set<String> reportedDifferences = new LinkedHashSet<>();
 
   /** The channels through which this process has locked files. */
-  private final Set<FileChannel> locked = new LinkedHashSet<>();
+  private final Set<FileChannel> lockedChannels = new LinkedHashSet<>();
 
   private @Nullable ForkJoinPool commonPool;
   private @Nullable MBeanServer beans;
   private int aliveThreads;
   private boolean hasMainReturned;
   private boolean isDead;
-  private boolean isForgotten;
+  private boolean isCleanedUp;
   private boolean isPaused;
-  private @Nullable String missed;
+  private @Nullable String unsupportedFeature;
 
   /**
    * Creates a process that has no threads yet.
@@ -102,7 +102,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
    * @param folder the directory to which its writes are confined
    * @param disk its simulated disk, or null if it is not subject to disk faults
    * @param log the file that receives its standard output and error
-   * @param exited receives the exit code if the process exits on its own
+   * @param onExit receives the exit code if the process exits on its own
    */
   JavaProcess(
       String name,
@@ -111,21 +111,22 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
       @Nullable JavaDisk disk,
       Path log,
       SimulatedClock clock,
-      IntConsumer exited)
+      IntConsumer onExit)
       throws IOException {
     this.name = name;
-    this.loader = SharedLoader.of(command.classPath(), command.assertions());
+    this.loader = SharedLoader.of(command.classPath(), command.assertionOptions());
     this.hasPreview = command.hasPreview();
     this.slot = USED_SLOTS.nextClearBit(0);
-    if (slot >= Statics.PROCESSES) {
-      throw new IOException("a simulation has " + (Statics.PROCESSES - 1) + " processes at most");
+    if (slot >= Statics.MAX_PROCESSES) {
+      throw new IOException(
+          "a simulation has " + (Statics.MAX_PROCESSES - 1) + " processes at most");
     }
     USED_SLOTS.set(slot);
     this.environment = command.environment();
     this.folder = folder.toAbsolutePath().normalize();
     this.disk = disk;
     this.clock = clock;
-    this.exited = exited;
+    this.onExit = onExit;
     this.properties = (Properties) System.getProperties().clone();
     // Properties that vary with the user or the launcher would make runs differ.
     if (disk != null) {
@@ -136,7 +137,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     properties.setProperty("java.class.path", String.join(File.pathSeparator, command.classPath()));
     properties.setProperty("java.io.tmpdir", this.folder.toString());
     command.properties().forEach(properties::setProperty);
-    command.opened().forEach(JavaProcess::open);
+    command.openedPackages().forEach(JavaProcess::openPackage);
     Files.createDirectories(this.folder);
     Files.createDirectories(log.toAbsolutePath().getParent());
     this.output =
@@ -148,7 +149,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   }
 
   /** Opens a package of the JDK, such as {@code java.base/java.nio}, to all programs. */
-  private static void open(String modulePackage) {
+  private static void openPackage(String modulePackage) {
     String[] names = modulePackage.split("/", -1);
     ModuleLayer.boot()
         .findModule(names[0])
@@ -204,12 +205,12 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
    */
   @Override
   public ForkJoinPool commonPool() {
-    ForkJoinPool present = commonPool;
-    if (present == null) {
-      present = new ForkJoinPool(POOL_THREADS);
-      commonPool = present;
+    ForkJoinPool current = commonPool;
+    if (current == null) {
+      current = new ForkJoinPool(POOL_THREADS);
+      commonPool = current;
     }
-    return present;
+    return current;
   }
 
   /**
@@ -218,16 +219,16 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
    */
   @Override
   public MBeanServer beans() {
-    MBeanServer present = beans;
-    if (present == null) {
-      present = MBeanServerFactory.newMBeanServer();
-      beans = present;
+    MBeanServer current = beans;
+    if (current == null) {
+      current = MBeanServerFactory.newMBeanServer();
+      beans = current;
       try {
         for (Class<? extends PlatformManagedObject> kind :
             ManagementFactory.getPlatformManagementInterfaces()) {
           for (PlatformManagedObject bean : ManagementFactory.getPlatformMXBeans(kind)) {
-            if (!present.isRegistered(bean.getObjectName())) {
-              present.registerMBean(bean, bean.getObjectName());
+            if (!current.isRegistered(bean.getObjectName())) {
+              current.registerMBean(bean, bean.getObjectName());
             }
           }
         }
@@ -235,7 +236,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
         throw new IllegalStateException(e);
       }
     }
-    return present;
+    return current;
   }
 
   OutputStream output() {
@@ -246,7 +247,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
    * Invokes the {@code main} method of the command's main class. Called on the process's first
    * thread.
    */
-  void main(JavaCommand command) {
+  void runMain(JavaCommand command) {
     command.differences().forEach(this::logDifference);
     try {
       Method main = loader.loadClass(command.mainClass()).getMethod("main", String[].class);
@@ -254,7 +255,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
       main.invoke(null, (Object) command.arguments().toArray(String[]::new));
       hasMainReturned = true;
     } catch (InvocationTargetException e) {
-      throw sneaky(e.getTargetException());
+      throw sneakyThrow(e.getTargetException());
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(
           "there is no main method in the class " + command.mainClass(), e);
@@ -262,8 +263,8 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   }
 
   @SuppressWarnings("unchecked")
-  private static <T extends Throwable> RuntimeException sneaky(Throwable any) throws T {
-    throw (T) any;
+  private static <T extends Throwable> RuntimeException sneakyThrow(Throwable throwable) throws T {
+    throw (T) throwable;
   }
 
   @Override
@@ -273,7 +274,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
 
   // Termination.
 
-  void began() {
+  void onThreadStart() {
     aliveThreads++;
   }
 
@@ -281,10 +282,10 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
    * Records that a non-daemon thread has terminated. {@code failure} is its uncaught exception, if
    * any.
    */
-  void ended(@Nullable Throwable failure) {
+  void onThreadExit(@Nullable Throwable failure) {
     aliveThreads--;
     if (failure instanceof LinkageError) {
-      missed = Throwables.getRootCause(failure).toString(); // It is in the log already.
+      unsupportedFeature = Throwables.getRootCause(failure).toString(); // It is in the log already.
     }
     // As in a real JVM, only the main thread's outcome determines the exit code.
     if (aliveThreads == 0) {
@@ -307,15 +308,15 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
    * threads.
    */
   void exit(int status) {
-    checkEnd(status);
+    checkMayExit(status);
     if (exitHooks.run()) {
       halt(status);
     }
   }
 
-  private void checkEnd(int status) {
+  private void checkMayExit(int status) {
     if (disk == null) {
-      lacks(
+      recordUnsupported(
           "System.exit for a client, which runs inside Faultline (requested exit code "
               + status
               + ")");
@@ -328,11 +329,11 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
    * cleans up later, on the event loop.
    */
   void halt(int status) {
-    checkEnd(status);
+    checkMayExit(status);
     if (!isDead) {
       isDead = true;
       output.println("[exit code " + status + "]");
-      exited.accept(status);
+      onExit.accept(status);
     }
   }
 
@@ -346,12 +347,12 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
    */
   void kill() {
     isDead = true;
-    if (!isForgotten) {
-      isForgotten = true;
-      held.clear();
-      locked.forEach(JavaProcess::releaseLocks);
+    if (!isCleanedUp) {
+      isCleanedUp = true;
+      deferredTasks.clear();
+      lockedChannels.forEach(JavaProcess::releaseLocks);
       output.close();
-      Statics.forget(slot);
+      Statics.clearSlot(slot);
       USED_SLOTS.clear(slot);
     }
   }
@@ -366,13 +367,13 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
 
   void resume() {
     isPaused = false;
-    List<Runnable> waiting = List.copyOf(held);
-    held.clear();
+    List<Runnable> waiting = List.copyOf(deferredTasks);
+    deferredTasks.clear();
     waiting.forEach(Runnable::run);
   }
 
   void whenResumed(Runnable task) {
-    held.add(task);
+    deferredTasks.add(task);
   }
 
   // Files.
@@ -392,9 +393,9 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   }
 
   @Override
-  public void locking(FileChannel file) {
-    locked.removeIf(before -> !before.isOpen());
-    locked.add(file);
+  public void onFileLock(FileChannel file) {
+    lockedChannels.removeIf(channel -> !channel.isOpen());
+    lockedChannels.add(file);
   }
 
   /**
@@ -417,17 +418,18 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   }
 
   @Override
-  public void changing(String path, boolean followsLink) throws IOException {
+  public void checkWritable(String path, boolean followsLink) throws IOException {
     if (disk != null && disk.isInModel()) {
       return; // The crash model keeps removed files next to the data directory.
     }
     Path full = Path.of(path).toAbsolutePath();
-    if (followsLink && DEVICES.contains(full.toString())) {
+    if (followsLink && WRITABLE_DEVICES.contains(full.toString())) {
       return;
     }
     Path real = realPath(full, followsLink);
-    if (!real.startsWith(realPath(folder, true)) && !real.startsWith(realPath(reports(), true))) {
-      lacks("permission to write to " + path);
+    if (!real.startsWith(realPath(folder, true))
+        && !real.startsWith(realPath(reportDirectory(), true))) {
+      recordUnsupported("permission to write to " + path);
       throw new AccessDeniedException(
           path, null, "a simulated process writes below " + folder + " only");
     }
@@ -435,10 +437,11 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
 
   /** Resolves symbolic links in {@code path}, whose last components need not exist. */
   static Path realPath(Path path, boolean followsLink) throws IOException {
-    return resolved(path, followsLink, MAX_LINKS);
+    return resolveLinks(path, followsLink, MAX_LINKS);
   }
 
-  private static Path resolved(Path path, boolean followsLink, int linksLeft) throws IOException {
+  private static Path resolveLinks(Path path, boolean followsLink, int linksLeft)
+      throws IOException {
     Path parent = path.getParent();
     if (followsLink && Files.exists(path)) {
       return path.toRealPath();
@@ -446,14 +449,14 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     if (parent == null) {
       return path;
     }
-    Path entry = resolved(parent, true, linksLeft).resolve(path.getFileName()).normalize();
+    Path entry = resolveLinks(parent, true, linksLeft).resolve(path.getFileName()).normalize();
     return followsLink && linksLeft > 0 && Files.isSymbolicLink(entry)
-        ? resolved(entry.resolveSibling(Files.readSymbolicLink(entry)), true, linksLeft - 1)
+        ? resolveLinks(entry.resolveSibling(Files.readSymbolicLink(entry)), true, linksLeft - 1)
         : entry;
   }
 
   /** Returns the directory to which the process may write its assertion reports. */
-  private Path reports() {
+  private Path reportDirectory() {
     String assertions = environment.get(ProgramOutput.ASSERTIONS_VARIABLE);
     return assertions == null
         ? folder
@@ -461,9 +464,9 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   }
 
   @Override
-  public void refuse(String what) throws IOException {
-    lacks(what);
-    throw new IOException("a simulated process has not " + what);
+  public void refuse(String feature) throws IOException {
+    recordUnsupported(feature);
+    throw new IOException("a simulated process has not " + feature);
   }
 
   @Override
@@ -474,16 +477,16 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   }
 
   /** Records and logs that the process requested something that the simulator does not provide. */
-  void lacks(String what) {
-    missed = what;
-    output.println("[simulation: the simulator does not provide " + what + "]");
+  void recordUnsupported(String feature) {
+    unsupportedFeature = feature;
+    output.println("[simulation: the simulator does not provide " + feature + "]");
   }
 
   /**
    * Returns the most recent request that the simulator could not satisfy, or null if there was
    * none.
    */
-  @Nullable String missed() {
-    return missed;
+  @Nullable String unsupportedFeature() {
+    return unsupportedFeature;
   }
 }

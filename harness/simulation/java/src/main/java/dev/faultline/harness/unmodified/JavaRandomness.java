@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JavaRandomness {
 
-  private static final List<String> SECURE = List.of("NativePRNG", "SHA1PRNG", "DRBG");
+  private static final List<String> SECURE_ALGORITHMS = List.of("NativePRNG", "SHA1PRNG", "DRBG");
 
   private JavaRandomness() {}
 
@@ -33,11 +33,11 @@ final class JavaRandomness {
    */
   static void install() {
     // Initializes Secure now, so that its generator for other threads comes from a real provider.
-    Secure.random = new Random(0);
+    SeededSecureRandom.random = new Random(0);
     Security.insertProviderAt(new SimulatedProvider(), 1);
   }
 
-  static void begin(long seed) {
+  static void reset(long seed) {
     try {
       // Each has one generator per JVM.
       for (Class<?> math : List.of(Math.class, StrictMath.class)) {
@@ -47,38 +47,39 @@ final class JavaRandomness {
         generatorField.setAccessible(true);
         ((Random) generatorField.get(null)).setSeed(seed);
       }
-      set(Random.class, "seedUniquifier", seed | 1);
-      set(ThreadLocalRandom.class, "seeder", seed);
-      set(SplittableRandom.class, "defaultGen", seed);
+      setStaticField(Random.class, "seedUniquifier", seed | 1);
+      setStaticField(ThreadLocalRandom.class, "seeder", seed);
+      setStaticField(SplittableRandom.class, "defaultGen", seed);
       // The default algorithm.
-      set(Class.forName("jdk.internal.random.L32X64MixRandom"), "defaultGen", seed);
-      Field shuffling = Collections.class.getDeclaredField("r");
-      shuffling.setAccessible(true);
-      shuffling.set(null, new Random(seed));
+      setStaticField(Class.forName("jdk.internal.random.L32X64MixRandom"), "defaultGen", seed);
+      Field shuffleRandomField = Collections.class.getDeclaredField("r");
+      shuffleRandomField.setAccessible(true);
+      shuffleRandomField.set(null, new Random(seed));
       // Counters that appear in thread names, on which logs and hash table order may depend.
-      set(Class.forName("java.util.concurrent.Executors$DefaultThreadFactory"), "poolNumber", 1);
-      set(Timer.class, "nextSerialNumber", 0);
-      set(Class.forName("java.lang.Thread$ThreadNumbering"), "next", 0);
-      set(Class.forName("jdk.internal.net.http.HttpClientImpl"), "CLIENT_IDS", 0);
+      setStaticField(
+          Class.forName("java.util.concurrent.Executors$DefaultThreadFactory"), "poolNumber", 1);
+      setStaticField(Timer.class, "nextSerialNumber", 0);
+      setStaticField(Class.forName("java.lang.Thread$ThreadNumbering"), "next", 0);
+      setStaticField(Class.forName("jdk.internal.net.http.HttpClientImpl"), "CLIENT_IDS", 0);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("this JDK draws numbers in another way", e);
     }
-    Secure.random = new Random(seed);
+    SeededSecureRandom.random = new Random(seed);
   }
 
   /**
    * Resets the ForkJoinPool ID counter, so that IDs do not depend on how many pools the JDK has
    * already created.
    */
-  static void beginPools() {
+  static void resetPoolIds() {
     try {
-      set(ForkJoinPool.class, "poolIds", 1);
+      setStaticField(ForkJoinPool.class, "poolIds", 1);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("this JDK counts pools in another way", e);
     }
   }
 
-  private static void set(Class<?> owner, String name, long value)
+  private static void setStaticField(Class<?> owner, String name, long value)
       throws ReflectiveOperationException {
     Field field = owner.getDeclaredField(name);
     field.setAccessible(true);
@@ -97,12 +98,13 @@ final class JavaRandomness {
 
     SimulatedProvider() {
       super("Simulated", "1", "random numbers that follow from a seed");
-      for (String name : SECURE) {
+      for (String name : SECURE_ALGORITHMS) {
         putService(
-            new Service(this, "SecureRandom", name, Secure.class.getName(), null, null) {
+            new Service(
+                this, "SecureRandom", name, SeededSecureRandom.class.getName(), null, null) {
               @Override
               public Object newInstance(@Nullable Object parameter) {
-                return new Secure();
+                return new SeededSecureRandom();
               }
             });
       }
@@ -113,14 +115,14 @@ final class JavaRandomness {
    * A SecureRandom that returns seeded bytes to simulated threads, and real random bytes to all
    * other threads.
    */
-  private static final class Secure extends SecureRandomSpi {
+  private static final class SeededSecureRandom extends SecureRandomSpi {
 
     private static final long serialVersionUID = 1;
-    private static final Random OTHERS = new SecureRandom();
+    private static final Random REAL_RANDOM = new SecureRandom();
     private static Random random = new Random(0);
 
     private static Random random() {
-      return Hooks.isSimulated() ? random : OTHERS;
+      return Hooks.isSimulated() ? random : REAL_RANDOM;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.faultline.harness.unmodified;
 
+import dev.faultline.harness.simulation.kernel.DescriptorOwner;
 import dev.faultline.harness.simulation.kernel.Epoll;
-import dev.faultline.harness.simulation.kernel.Owner;
 import dev.faultline.harness.unmodified.hooks.Jdk;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -13,9 +13,9 @@ import java.nio.ByteOrder;
 final class JavaSelector extends Epoll {
 
   /** The address of the selector's native event array, or 0 until it is known. */
-  private long memory;
+  private long eventArrayAddress;
 
-  JavaSelector(Owner owner) {
+  JavaSelector(DescriptorOwner owner) {
     super(owner);
   }
 
@@ -24,7 +24,7 @@ final class JavaSelector extends Epoll {
    * address}, and returns their number.
    */
   int copyEvents(long address, int maxEvents) {
-    memory = address;
+    eventArrayAddress = address;
     int[] count = {0};
     return collectEvents(
         maxEvents,
@@ -42,9 +42,9 @@ final class JavaSelector extends Epoll {
 
   /** Frees the event array of a selector that its process did not close. */
   void free() {
-    if (memory != 0) {
-      Jdk.freeEvents(memory);
-      memory = 0;
+    if (eventArrayAddress != 0) {
+      Jdk.freeEvents(eventArrayAddress);
+      eventArrayAddress = 0;
     }
   }
 }

@@ -3,10 +3,10 @@ package dev.faultline.harness.unmodified;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.programs.MachineFactory;
 import dev.faultline.harness.simulation.programs.NodeMachine;
@@ -43,11 +43,11 @@ record JavaSimulator(SystemUnderTest system, SystemOptions options) implements S
   }
 
   @Override
-  public VirtualCluster create(List<String> nodes, Surroundings surroundings)
+  public VirtualCluster create(List<String> nodes, SimulationContext context)
       throws EnvironmentException, IOException {
-    JavaClientHost host = JavaClientHost.create(system, surroundings);
+    JavaClientHost host = JavaClientHost.create(system, context);
     ProgramCluster cluster =
-        new ProgramCluster(system, options, platform(), surroundings, host, ScratchFolder.open());
+        new ProgramCluster(system, options, platform(), context, host, ScratchFolder.open());
     cluster.prepare(nodes, new Machines(host), "nodes run as Java programs inside Faultline's JVM");
     return cluster;
   }
@@ -69,8 +69,8 @@ record JavaSimulator(SystemUnderTest system, SystemOptions options) implements S
   public void runUntil(
       VirtualScheduler scheduler,
       Supplier<Optional<VirtualCluster>> cluster,
-      BooleanSupplier isOver)
+      BooleanSupplier isDone)
       throws EnvironmentException {
-    JavaClientHost.PROVIDER.runUntil(scheduler, isOver);
+    JavaClientHost.PROVIDER.runUntil(scheduler, isDone);
   }
 }

@@ -48,13 +48,13 @@ final class JavaSiteMonitor implements FileHooks.Disk {
 
   @Override
   public void beforeWrite(FileDescriptor file, long position, long length) throws IOException {
-    begin(SiteCall.WRITE, file);
+    beginCall(SiteCall.WRITE, file);
     disk.beforeWrite(file, position, length);
   }
 
   @Override
   public void beforeResize(FileDescriptor file, long size) throws IOException {
-    begin(SiteCall.RESIZE, file);
+    beginCall(SiteCall.RESIZE, file);
     disk.beforeResize(file, size);
   }
 
@@ -87,38 +87,38 @@ final class JavaSiteMonitor implements FileHooks.Disk {
   @Override
   public void beforeOpen(String path, boolean creates, boolean truncates) throws IOException {
     if (creates || truncates) {
-      begin(SiteCall.CREATE, path);
+      beginCall(SiteCall.CREATE, path);
     }
     disk.beforeOpen(path, creates, truncates);
   }
 
   @Override
   public void beforeCreate(String path) throws IOException {
-    begin(SiteCall.CREATE, path);
+    beginCall(SiteCall.CREATE, path);
     disk.beforeCreate(path);
   }
 
   @Override
   public void beforeRemove(String path) throws IOException {
-    begin(SiteCall.UNLINK, path);
+    beginCall(SiteCall.UNLINK, path);
     disk.beforeRemove(path);
   }
 
   @Override
   public void beforeRename(String from, String to) throws IOException {
-    begin(SiteCall.RENAME, to);
+    beginCall(SiteCall.RENAME, to);
     disk.beforeRename(from, to);
   }
 
   @Override
   public void afterChange(String path) {
-    end();
+    endCall();
     disk.afterChange(path);
   }
 
   @Override
   public void sync(FileDescriptor file) throws IOException {
-    begin(SiteCall.FSYNC, file);
+    beginCall(SiteCall.FSYNC, file);
     Trigger trigger = takePending();
     if (trigger != null && trigger.failpoint().timing() == Timing.DURING) {
       if (fireAndBlock(trigger)) {
@@ -137,9 +137,9 @@ final class JavaSiteMonitor implements FileHooks.Disk {
   public void syncMemory(long address, long length) throws IOException {
     int steps = suspendPreemption();
     Path file = sites.isCounting() ? disk.mappedFile(address, length) : null;
-    Statics.steps = steps;
+    Statics.stepsLeft = steps;
     if (file != null) {
-      begin(SiteCall.FSYNC, file, "");
+      beginCall(SiteCall.FSYNC, file, "");
     }
     Trigger trigger = takePending();
     disk.syncMemory(address, length);
@@ -150,12 +150,12 @@ final class JavaSiteMonitor implements FileHooks.Disk {
 
   /** Like {@link StreamSocket#write}, but a failpoint may fail or block the call. */
   int send(StreamSocket socket, ByteBuffer data) {
-    end();
+    endCall();
     Trigger trigger = null;
     if (sites.isCounting()) {
       int steps = suspendPreemption();
       trigger = sites.onSend(process.name(), socket.peerName(), JavaStacks::current);
-      Statics.steps = steps;
+      Statics.stepsLeft = steps;
     }
     boolean isBefore = trigger != null && trigger.failpoint().timing() == Timing.BEFORE;
     if (trigger != null && isBefore && fireAndBlock(trigger)) {
@@ -170,16 +170,16 @@ final class JavaSiteMonitor implements FileHooks.Disk {
 
   // Call sites.
 
-  private void begin(SiteCall call, FileDescriptor descriptor) throws IOException {
+  private void beginCall(SiteCall call, FileDescriptor descriptor) throws IOException {
     if (sites.isCounting() && descriptor.valid()) {
       int steps = suspendPreemption();
       Path file = Files.readSymbolicLink(JavaDisk.link(Jdk.number(descriptor)));
-      Statics.steps = steps;
-      begin(call, file, "");
+      Statics.stepsLeft = steps;
+      beginCall(call, file, "");
     }
   }
 
-  private void begin(SiteCall call, String path) throws IOException {
+  private void beginCall(SiteCall call, String path) throws IOException {
     if (sites.isCounting()) {
       Path file;
       int steps = suspendPreemption();
@@ -188,9 +188,9 @@ final class JavaSiteMonitor implements FileHooks.Disk {
       } catch (IOException unused) {
         return; // The call fails by itself.
       } finally {
-        Statics.steps = steps;
+        Statics.stepsLeft = steps;
       }
-      begin(call, file, path);
+      beginCall(call, file, path);
     }
   }
 
@@ -200,8 +200,8 @@ final class JavaSiteMonitor implements FileHooks.Disk {
    *
    * @param path the path that the program passed; empty if it passed a descriptor
    */
-  private void begin(SiteCall call, Path file, String path) throws IOException {
-    end(); // The JDK reports the end of only some calls.
+  private void beginCall(SiteCall call, Path file, String path) throws IOException {
+    endCall(); // The JDK reports the end of only some calls.
     if (!disk.model().contains(file)) {
       return;
     }
@@ -209,7 +209,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
     List<StackFrame> stack = JavaStacks.current();
     Trigger trigger =
         sites.onFileCall(process.name(), call, disk.model().directory().relativize(file), stack);
-    Statics.steps = steps;
+    Statics.stepsLeft = steps;
     if (trigger == null) {
       return;
     }
@@ -230,14 +230,14 @@ final class JavaSiteMonitor implements FileHooks.Disk {
 
   /** Keeps the following work out of the thread's time slice. Returns the steps to restore. */
   private static int suspendPreemption() {
-    int steps = Statics.steps;
-    Statics.steps = Integer.MAX_VALUE;
+    int steps = Statics.stepsLeft;
+    Statics.stepsLeft = Integer.MAX_VALUE;
     return steps;
   }
 
   // Failpoints.
 
-  private void end() {
+  private void endCall() {
     Trigger trigger = takePending();
     if (trigger != null) {
       fireAndBlock(trigger);
@@ -273,7 +273,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
             LockSupport.unpark(thread);
           }
         });
-    Statics.steps = steps;
+    Statics.stepsLeft = steps;
     return hasFired;
   }
 

@@ -9,7 +9,7 @@ import java.util.Objects;
 /** Takes the stacks of simulated Java threads, innermost frame first. That never blocks them. */
 final class JavaStacks {
 
-  private static final String SIMULATOR = "dev.faultline.harness.";
+  private static final String SIMULATOR_PACKAGE = "dev.faultline.harness.";
 
   private JavaStacks() {}
 
@@ -31,7 +31,7 @@ final class JavaStacks {
   static List<StackFrame> frames(StackTraceElement[] trace) {
     List<StackFrame> frames = new ArrayList<>(trace.length);
     for (StackTraceElement each : trace) {
-      if (!isSimulators(each)) {
+      if (!isSimulatorFrame(each)) {
         frames.add(
             new StackFrame(
                 each.getClassName() + "." + each.getMethodName(),
@@ -45,10 +45,10 @@ final class JavaStacks {
   }
 
   /** The simulator's classes are in the JDK's loaders. A test's program may share their package. */
-  private static boolean isSimulators(StackTraceElement frame) {
+  private static boolean isSimulatorFrame(StackTraceElement frame) {
     String loader = frame.getClassLoaderName();
     return frame.getClassName().startsWith("java.lang.VirtualThread")
-        || (frame.getClassName().startsWith(SIMULATOR)
+        || (frame.getClassName().startsWith(SIMULATOR_PACKAGE)
             && (frame.getModuleName() != null || "app".equals(loader)));
   }
 }

@@ -16,36 +16,36 @@ final class JavaWaits {
    * @param timeoutMillis the timeout, or a negative value to wait indefinitely
    * @return the ready events, or 0 on timeout
    */
-  static int await(Descriptor on, int events, long timeoutMillis) {
-    int ready = on.ready(events);
+  static int await(Descriptor descriptor, int events, long timeoutMillis) {
+    int ready = descriptor.readyEvents(events);
     if (ready != 0 || timeoutMillis == 0) {
       return ready;
     }
     long deadline =
         timeoutMillis < 0 ? 0 : System.nanoTime() + Duration.ofMillis(timeoutMillis).toNanos();
-    Thread me = Thread.currentThread();
-    Descriptor.Watcher watcher = waker(me, events);
+    Thread thread = Thread.currentThread();
+    Descriptor.Watcher watcher = waker(thread, events);
     boolean wasInterrupted = false;
-    on.watch(watcher);
+    descriptor.watch(watcher);
     try {
       while (ready == 0) {
         if (timeoutMillis < 0) {
-          LockSupport.park(on);
+          LockSupport.park(descriptor);
         } else {
-          long left = deadline - System.nanoTime();
-          if (left <= 0) {
+          long remainingNanos = deadline - System.nanoTime();
+          if (remainingNanos <= 0) {
             return 0;
           }
-          LockSupport.parkNanos(on, left);
+          LockSupport.parkNanos(descriptor, remainingNanos);
         }
         wasInterrupted |= Thread.interrupted();
-        ready = on.ready(events);
+        ready = descriptor.readyEvents(events);
       }
       return ready;
     } finally {
-      on.unwatch(watcher);
+      descriptor.unwatch(watcher);
       if (wasInterrupted) {
-        me.interrupt();
+        thread.interrupt();
       }
     }
   }
@@ -54,20 +54,20 @@ final class JavaWaits {
    * Parks until one of {@code events} is ready, the thread is woken, or {@code nanos} have elapsed.
    * Zero means no timeout.
    */
-  static void park(Descriptor on, int events, long nanos) {
-    if (on.ready(events) != 0) {
+  static void park(Descriptor descriptor, int events, long nanos) {
+    if (descriptor.readyEvents(events) != 0) {
       return;
     }
     Descriptor.Watcher watcher = waker(Thread.currentThread(), events);
-    on.watch(watcher);
+    descriptor.watch(watcher);
     try {
       if (nanos == 0) {
-        LockSupport.park(on);
+        LockSupport.park(descriptor);
       } else {
-        LockSupport.parkNanos(on, nanos);
+        LockSupport.parkNanos(descriptor, nanos);
       }
     } finally {
-      on.unwatch(watcher);
+      descriptor.unwatch(watcher);
     }
   }
 

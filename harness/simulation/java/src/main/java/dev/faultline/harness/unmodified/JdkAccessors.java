@@ -20,12 +20,12 @@ import org.objectweb.asm.Type;
 final class JdkAccessors {
 
   private static final String UNSAFE = "jdk/internal/misc/Unsafe";
-  private static final String VIRTUAL = "java/lang/VirtualThread";
-  private static final String MEMBER = "java/lang/invoke/MemberName";
+  private static final String VIRTUAL_THREAD = "java/lang/VirtualThread";
+  private static final String MEMBER_NAME = "java/lang/invoke/MemberName";
 
   /** Maps each method of Jdk to the JDK member that it accesses, which is made public. */
   private static final Map<String, String> TABLE =
-      Rewriter.table(
+      Rewriter.parseTable(
           """
           carrier java.lang.Thread.currentCarrierThread()
           park jdk.internal.misc.Unsafe.park(boolean,long)
@@ -89,22 +89,23 @@ final class JdkAccessors {
 
   private final Map<String, Member> found = new HashMap<>();
 
-  /** Returns whether the table has a member whose qualified name starts with {@code beginning}. */
-  static boolean areIn(String beginning) {
-    return TABLE.values().stream().anyMatch(door -> door.startsWith(beginning));
+  /** Returns whether the table has a member whose qualified name starts with {@code prefix}. */
+  static boolean hasMemberWithPrefix(String prefix) {
+    return TABLE.values().stream().anyMatch(member -> member.startsWith(prefix));
   }
 
   /**
    * Returns the new access flags of a member. A member in the table becomes public, and non-final
    * if it is a field. Others are unchanged.
    *
-   * @param whole the member's qualified name in the table's format
+   * @param qualifiedName the member's qualified name in the table's format
    */
-  int open(int access, String whole, String owner, String member, String descriptor) {
-    if (!TABLE.containsValue(whole)) {
+  int widenAccess(
+      int access, String qualifiedName, String owner, String member, String descriptor) {
+    if (!TABLE.containsValue(qualifiedName)) {
       return access;
     }
-    found.put(whole, new Member(access, owner, member, descriptor));
+    found.put(qualifiedName, new Member(access, owner, member, descriptor));
     int hidden = Opcodes.ACC_PRIVATE | Opcodes.ACC_PROTECTED;
     boolean isField = descriptor.charAt(0) != '(';
     return (access & ~(isField ? hidden | Opcodes.ACC_FINAL : hidden)) | Opcodes.ACC_PUBLIC;
@@ -112,11 +113,11 @@ final class JdkAccessors {
 
   /** Returns the members in the table that were not found in this JDK. */
   Stream<String> missing() {
-    return TABLE.values().stream().filter(door -> !found.containsKey(door));
+    return TABLE.values().stream().filter(member -> !found.containsKey(member));
   }
 
   /** Returns the class file of Jdk with a generated body for each native method. */
-  byte[] written(byte[] bytes) {
+  byte[] generateAccessors(byte[] bytes) {
     ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
     new ClassReader(bytes)
         .accept(
@@ -128,13 +129,13 @@ final class JdkAccessors {
                   String descriptor,
                   @Nullable String signature,
                   String @Nullable [] exceptions) {
-                int written = access & ~Opcodes.ACC_NATIVE;
+                int newAccess = access & ~Opcodes.ACC_NATIVE;
                 MethodVisitor method =
-                    super.visitMethod(written, name, descriptor, signature, exceptions);
-                if (written != access) {
+                    super.visitMethod(newAccess, name, descriptor, signature, exceptions);
+                if (newAccess != access) {
                   Member member = found.get(TABLE.get(name));
                   method.visitCode();
-                  use(Objects.requireNonNull(member, name), descriptor, method);
+                  emitAccess(Objects.requireNonNull(member, name), descriptor, method);
                   method.visitInsn(Type.getReturnType(descriptor).getOpcode(Opcodes.IRETURN));
                   method.visitMaxs(0, 0);
                 }
@@ -149,10 +150,10 @@ final class JdkAccessors {
    * Emits the body of an accessor with the given {@code descriptor}, which passes its arguments to
    * {@code member}.
    */
-  private static void use(Member member, String descriptor, MethodVisitor method) {
+  private static void emitAccess(Member member, String descriptor, MethodVisitor method) {
     String owner = member.owner();
-    boolean isMade = member.name().equals("<init>");
-    if (isMade) {
+    boolean isConstructor = member.name().equals("<init>");
+    if (isConstructor) {
       method.visitTypeInsn(Opcodes.NEW, owner);
       method.visitInsn(Opcodes.DUP);
     }
@@ -164,7 +165,7 @@ final class JdkAccessors {
     for (Type type : types) {
       method.visitVarInsn(type.getOpcode(Opcodes.ILOAD), variable);
       boolean isThread = type.getDescriptor().equals("Ljava/lang/Thread;");
-      if (owner.equals(MEMBER) || (isThread && owner.equals(VIRTUAL))) {
+      if (owner.equals(MEMBER_NAME) || (isThread && owner.equals(VIRTUAL_THREAD))) {
         method.visitTypeInsn(Opcodes.CHECKCAST, owner);
       }
       variable += type.getSize();
@@ -172,18 +173,20 @@ final class JdkAccessors {
     if (member.descriptor().charAt(0) == '(') {
       boolean isStatic = (member.access() & Opcodes.ACC_STATIC) != 0;
       method.visitMethodInsn(
-          isMade ? Opcodes.INVOKESPECIAL : isStatic ? Opcodes.INVOKESTATIC : Opcodes.INVOKEVIRTUAL,
+          isConstructor
+              ? Opcodes.INVOKESPECIAL
+              : isStatic ? Opcodes.INVOKESTATIC : Opcodes.INVOKEVIRTUAL,
           owner,
           member.name(),
           member.descriptor(),
           false);
       return;
     }
-    boolean isSet = Type.getReturnType(descriptor).equals(Type.VOID_TYPE);
-    if (isSet && types.length == 1) {
+    boolean isSetter = Type.getReturnType(descriptor).equals(Type.VOID_TYPE);
+    if (isSetter && types.length == 1) {
       method.visitInsn(Opcodes.ACONST_NULL); // A setter without a value parameter clears the field.
     }
     method.visitFieldInsn(
-        isSet ? Opcodes.PUTFIELD : Opcodes.GETFIELD, owner, member.name(), member.descriptor());
+        isSetter ? Opcodes.PUTFIELD : Opcodes.GETFIELD, owner, member.name(), member.descriptor());
   }
 }

@@ -20,16 +20,17 @@ final class ManagementPatch extends ClassVisitor {
   private static final List<String> PACKAGES =
       List.of("sun/management/", "com/sun/management/internal/");
 
-  private static final String USAGE = "java/lang/management/MemoryUsage";
-  private static final String RUNTIME = "sun/management/RuntimeImpl";
+  private static final String MEMORY_USAGE = "java/lang/management/MemoryUsage";
+  private static final String RUNTIME_BEAN = "sun/management/RuntimeImpl";
 
   /**
    * The garbage collector bean. Its getters are native methods of its superclass, so the patch adds
    * overrides.
    */
-  private static final String COLLECTOR = "com/sun/management/internal/GarbageCollectorExtImpl";
+  private static final String COLLECTOR_BEAN =
+      "com/sun/management/internal/GarbageCollectorExtImpl";
 
-  private static final String THREADS = "sun/management/ThreadImpl";
+  private static final String THREAD_BEAN = "sun/management/ThreadImpl";
 
   /** The native methods of the thread bean that have a hook of the same name. */
   private static final List<String> THREAD_NATIVES =
@@ -42,7 +43,7 @@ final class ManagementPatch extends ClassVisitor {
           "resetPeakThreadCount0");
 
   /** The prefix of a generated method that chooses between such a native method and its hook. */
-  private static final String DISPATCH = "dispatch$";
+  private static final String DISPATCH_PREFIX = "dispatch$";
 
   private final String name;
 
@@ -54,11 +55,11 @@ final class ManagementPatch extends ClassVisitor {
   /**
    * Returns the patched class file, or {@code bytes} itself if the class is not a management bean.
    */
-  static byte[] of(byte[] bytes) {
+  static byte[] rewrite(byte[] bytes) {
     ClassReader reader = new ClassReader(bytes);
     String name = reader.getClassName();
     boolean isBean = name.endsWith("Impl") && PACKAGES.stream().anyMatch(name::startsWith);
-    if (!isBean && !name.equals(USAGE)) {
+    if (!isBean && !name.equals(MEMORY_USAGE)) {
       return bytes;
     }
     ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
@@ -74,25 +75,25 @@ final class ManagementPatch extends ClassVisitor {
       @Nullable String signature,
       String @Nullable [] exceptions) {
     MethodVisitor next = super.visitMethod(access, method, descriptor, signature, exceptions);
-    if (name.equals(THREADS)) {
+    if (name.equals(THREAD_BEAN)) {
       if (THREAD_NATIVES.contains(method)) {
         addDispatch(method, descriptor);
       }
       next = new DispatchedCalls(next);
     }
     boolean isGetter = (access & Opcodes.ACC_PUBLIC) != 0 && method.startsWith("get");
-    return isGetter ? new Answer(next, name.equals(RUNTIME), method) : next;
+    return isGetter ? new HookedGetter(next, name.equals(RUNTIME_BEAN), method) : next;
   }
 
   @Override
   public void visitEnd() {
-    if (name.equals(COLLECTOR)) {
-      for (String figure : List.of("getCollectionCount", "getCollectionTime")) {
-        MethodVisitor method = visitMethod(Opcodes.ACC_PUBLIC, figure, "()J", null, null);
+    if (name.equals(COLLECTOR_BEAN)) {
+      for (String getter : List.of("getCollectionCount", "getCollectionTime")) {
+        MethodVisitor method = visitMethod(Opcodes.ACC_PUBLIC, getter, "()J", null, null);
         method.visitCode();
         method.visitVarInsn(Opcodes.ALOAD, 0);
         method.visitMethodInsn(
-            Opcodes.INVOKESPECIAL, "sun/management/GarbageCollectorImpl", figure, "()J", false);
+            Opcodes.INVOKESPECIAL, "sun/management/GarbageCollectorImpl", getter, "()J", false);
         method.visitInsn(Opcodes.LRETURN);
         method.visitMaxs(0, 0);
         method.visitEnd();
@@ -104,14 +105,14 @@ final class ManagementPatch extends ClassVisitor {
   /** Adds a method that calls the hook on simulated threads, and {@code method} on all others. */
   private void addDispatch(String method, String descriptor) {
     int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
-    MethodVisitor code = cv.visitMethod(access, DISPATCH + method, descriptor, null, null);
+    MethodVisitor code = cv.visitMethod(access, DISPATCH_PREFIX + method, descriptor, null, null);
     Type result = Type.getReturnType(descriptor);
     Label outside = new Label();
     code.visitCode();
-    Rewriter.call(code, "showsSimulatedThreads");
+    Rewriter.emitHookCall(code, "showsSimulatedThreads");
     code.visitJumpInsn(Opcodes.IFEQ, outside);
     loadArguments(code, descriptor);
-    Rewriter.call(code, method);
+    Rewriter.emitHookCall(code, method);
     if (result.getSort() == Type.ARRAY) {
       code.visitTypeInsn(Opcodes.CHECKCAST, result.getInternalName());
     }
@@ -119,7 +120,7 @@ final class ManagementPatch extends ClassVisitor {
     code.visitLabel(outside);
     code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
     loadArguments(code, descriptor);
-    code.visitMethodInsn(Opcodes.INVOKESTATIC, THREADS, method, descriptor, false);
+    code.visitMethodInsn(Opcodes.INVOKESTATIC, THREAD_BEAN, method, descriptor, false);
     code.visitInsn(result.getOpcode(Opcodes.IRETURN));
     code.visitMaxs(0, 0);
     code.visitEnd();
@@ -143,39 +144,39 @@ final class ManagementPatch extends ClassVisitor {
     @Override
     public void visitMethodInsn(
         int opcode, String owner, String method, String descriptor, boolean isInterface) {
-      boolean isHooked = owner.equals(THREADS) && THREAD_NATIVES.contains(method);
+      boolean isHooked = owner.equals(THREAD_BEAN) && THREAD_NATIVES.contains(method);
       super.visitMethodInsn(
-          opcode, owner, isHooked ? DISPATCH + method : method, descriptor, isInterface);
+          opcode, owner, isHooked ? DISPATCH_PREFIX + method : method, descriptor, isInterface);
     }
   }
 
   /** Passes a getter's return value through a hook. */
-  private static final class Answer extends MethodVisitor {
+  private static final class HookedGetter extends MethodVisitor {
 
-    private final boolean isOfRuntime;
+    private final boolean isRuntimeBean;
     private final String method;
 
-    Answer(MethodVisitor next, boolean isOfRuntime, String method) {
+    HookedGetter(MethodVisitor next, boolean isRuntimeBean, String method) {
       super(Opcodes.ASM9, next);
-      this.isOfRuntime = isOfRuntime;
+      this.isRuntimeBean = isRuntimeBean;
       this.method = method;
     }
 
     @Override
     public void visitInsn(int opcode) {
       switch (opcode) {
-        case Opcodes.LRETURN -> figure();
+        case Opcodes.LRETURN -> emitStatisticHook();
         case Opcodes.IRETURN -> {
           super.visitInsn(Opcodes.I2L);
-          figure();
+          emitStatisticHook();
           super.visitInsn(Opcodes.L2I);
         }
-        case Opcodes.DRETURN -> Rewriter.call(mv, "loadOfMachine");
+        case Opcodes.DRETURN -> Rewriter.emitHookCall(mv, "loadOfMachine");
         case Opcodes.ARETURN -> {
-          if (isOfRuntime && method.equals("getName")) {
-            Rewriter.call(mv, "nameOfJvm");
-          } else if (isOfRuntime && method.equals("getInputArguments")) {
-            Rewriter.call(mv, "argumentsOfJvm");
+          if (isRuntimeBean && method.equals("getName")) {
+            Rewriter.emitHookCall(mv, "nameOfJvm");
+          } else if (isRuntimeBean && method.equals("getInputArguments")) {
+            Rewriter.emitHookCall(mv, "argumentsOfJvm");
           }
         }
         default -> {}
@@ -183,9 +184,9 @@ final class ManagementPatch extends ClassVisitor {
       super.visitInsn(opcode);
     }
 
-    private void figure() {
+    private void emitStatisticHook() {
       super.visitLdcInsn(method);
-      Rewriter.call(mv, "figureOfJvm");
+      Rewriter.emitHookCall(mv, "figureOfJvm");
     }
   }
 }

@@ -81,7 +81,7 @@ final class MethodEntryHooks {
           """,
           FilePatch.ENTRIES);
 
-  private record Entry(How how, String method, String hook, List<Integer> variables) {
+  private record Entry(HookMode mode, String method, String hook, List<Integer> localSlots) {
 
     static List<Entry> read(String... tables) {
       return Arrays.stream(tables)
@@ -90,7 +90,7 @@ final class MethodEntryHooks {
           .map(line -> line.split(" "))
           .map(row ->
               new Entry(
-                  How.valueOf(row[0]),
+                  HookMode.valueOf(row[0]),
                   row[1],
                   row[2],
                   Arrays.stream(row).skip(3).map(Integer::valueOf).toList()))
@@ -98,7 +98,7 @@ final class MethodEntryHooks {
     }
   }
 
-  private enum How {
+  private enum HookMode {
     /** The hook is only notified, and the method continues. */
     NOTIFIES,
     /**
@@ -133,22 +133,22 @@ final class MethodEntryHooks {
 
   private final Set<String> found = new HashSet<>();
 
-  /** Returns whether the table has a method whose qualified name starts with {@code beginning}. */
-  static boolean areIn(String beginning) {
-    return TABLE.stream().anyMatch(entry -> entry.method().startsWith(beginning));
+  /** Returns whether the table has a method whose qualified name starts with {@code prefix}. */
+  static boolean hasMethodWithPrefix(String prefix) {
+    return TABLE.stream().anyMatch(entry -> entry.method().startsWith(prefix));
   }
 
   /**
    * Returns a visitor that inserts the table's hook calls into {@code method}, or {@code next} if
    * it has none.
    */
-  MethodVisitor before(MethodVisitor next, String method, String descriptor) {
-    List<Entry> first = TABLE.stream().filter(entry -> entry.method().equals(method)).toList();
-    if (first.isEmpty()) {
+  MethodVisitor instrument(MethodVisitor next, String method, String descriptor) {
+    List<Entry> matching = TABLE.stream().filter(entry -> entry.method().equals(method)).toList();
+    if (matching.isEmpty()) {
       return next;
     }
     found.add(method);
-    return new Prologue(next, first, Type.getReturnType(descriptor));
+    return new Prologue(next, matching, Type.getReturnType(descriptor));
   }
 
   /** Returns the methods in the table that were not found in this JDK. */
@@ -172,16 +172,16 @@ final class MethodEntryHooks {
     public void visitCode() {
       super.visitCode();
       for (Entry entry : entries) {
-        Label on = new Label();
-        switch (entry.how()) {
+        Label resume = new Label();
+        switch (entry.mode()) {
           case NOTIFIES -> call(entry);
           case THEN -> {} // See visitInsn.
           case CHANGES -> {
             call(entry);
-            super.visitVarInsn(Opcodes.ASTORE, entry.variables().getFirst());
+            super.visitVarInsn(Opcodes.ASTORE, entry.localSlots().getFirst());
           }
           case CHANGES_PART -> {
-            int array = entry.variables().get(2);
+            int array = entry.localSlots().get(2);
             call(entry);
             super.visitInsn(Opcodes.DUP);
             super.visitVarInsn(Opcodes.ASTORE, array);
@@ -192,28 +192,28 @@ final class MethodEntryHooks {
           }
           case REPLACES -> {
             call(entry);
-            super.visitJumpInsn(Opcodes.IFEQ, on);
+            super.visitJumpInsn(Opcodes.IFEQ, resume);
             if (!result.equals(Type.VOID_TYPE)) {
               super.visitInsn(Opcodes.ICONST_0);
             }
             super.visitInsn(result.getOpcode(Opcodes.IRETURN));
-            goOn(on);
+            emitResumeLabel(resume);
           }
           case ANSWERS -> {
             call(entry);
             super.visitInsn(Opcodes.DUP);
-            super.visitJumpInsn(Opcodes.IFNULL, on);
+            super.visitJumpInsn(Opcodes.IFNULL, resume);
             super.visitInsn(Opcodes.ARETURN);
-            super.visitLabel(on);
+            super.visitLabel(resume);
             super.visitFrame(Opcodes.F_SAME1, 0, null, 1, new Object[] {result.getInternalName()});
             super.visitInsn(Opcodes.POP);
           }
           case IF_BACKED -> {
             super.visitVarInsn(Opcodes.ALOAD, 0);
-            answerIf("isBacked", entry, on);
+            emitReturnIf("isBacked", entry, resume);
           }
-          case ON_LOOP -> answerIf("isOnLoop", entry, on);
-          case SIMULATED -> answerIf("isSimulated", entry, on);
+          case ON_LOOP -> emitReturnIf("isOnLoop", entry, resume);
+          case SIMULATED -> emitReturnIf("isSimulated", entry, resume);
         }
       }
     }
@@ -221,32 +221,32 @@ final class MethodEntryHooks {
     @Override
     public void visitInsn(int opcode) {
       if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) {
-        entries.stream().filter(entry -> entry.how() == How.THEN).forEach(this::call);
+        entries.stream().filter(entry -> entry.mode() == HookMode.THEN).forEach(this::call);
       }
       super.visitInsn(opcode);
     }
 
-    private void answerIf(String condition, Entry entry, Label on) {
-      Rewriter.call(mv, condition);
-      super.visitJumpInsn(Opcodes.IFEQ, on);
+    private void emitReturnIf(String condition, Entry entry, Label resume) {
+      Rewriter.emitHookCall(mv, condition);
+      super.visitJumpInsn(Opcodes.IFEQ, resume);
       call(entry);
       super.visitInsn(result.getOpcode(Opcodes.IRETURN));
-      goOn(on);
+      emitResumeLabel(resume);
     }
 
-    private void goOn(Label on) {
-      super.visitLabel(on);
+    private void emitResumeLabel(Label resume) {
+      super.visitLabel(resume);
       super.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
       // The method's original first stack map frame needs a distinct bytecode offset.
       super.visitInsn(Opcodes.NOP);
     }
 
     private void call(Entry entry) {
-      Type[] types = Type.getArgumentTypes(Rewriter.called(entry.hook()));
+      Type[] types = Type.getArgumentTypes(Rewriter.hookMethod(entry.hook()));
       for (int i = 0; i < types.length; i++) {
-        super.visitVarInsn(types[i].getOpcode(Opcodes.ILOAD), entry.variables().get(i));
+        super.visitVarInsn(types[i].getOpcode(Opcodes.ILOAD), entry.localSlots().get(i));
       }
-      Rewriter.call(mv, entry.hook());
+      Rewriter.emitHookCall(mv, entry.hook());
     }
   }
 }

@@ -28,13 +28,13 @@ final class MonitorLocals extends MethodVisitor {
   private static final String MONITOR_TYPE = "java/lang/Object";
 
   /** The method's original local variables that hold the objects on which it synchronizes. */
-  private final List<Integer> holders = new ArrayList<>();
+  private final List<Integer> lockVariables = new ArrayList<>();
 
   /**
    * For each monitorenter and monitorexit instruction, the index of its variable in {@code
    * holders}, or NONE.
    */
-  private final List<Integer> holderIndexes = new ArrayList<>();
+  private final List<Integer> lockVariableIndexes = new ArrayList<>();
 
   /** Whether the method is declared synchronized, and so enters a monitor on entry. */
   private final boolean isSynchronized;
@@ -65,32 +65,32 @@ final class MonitorLocals extends MethodVisitor {
               String descriptor,
               @Nullable String signature,
               String @Nullable [] exceptions) {
-            int kinds = Opcodes.ACC_SYNCHRONIZED | Opcodes.ACC_NATIVE;
-            MonitorLocals own = new MonitorLocals((access & kinds) == Opcodes.ACC_SYNCHRONIZED);
-            all.put(name + descriptor, own);
-            return own;
+            int flags = Opcodes.ACC_SYNCHRONIZED | Opcodes.ACC_NATIVE;
+            MonitorLocals locals = new MonitorLocals((access & flags) == Opcodes.ACC_SYNCHRONIZED);
+            all.put(name + descriptor, locals);
+            return locals;
           }
         },
         ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
-    all.values().removeIf(own -> !own.isSynchronized && own.holderIndexes.isEmpty());
+    all.values().removeIf(locals -> !locals.isSynchronized && locals.lockVariableIndexes.isEmpty());
     return all;
   }
 
   private int count() {
-    return holders.size() + (isSynchronized ? 1 : 0);
+    return lockVariables.size() + (isSynchronized ? 1 : 0);
   }
 
   /** Returns the local variable for the monitor of a synchronized method. */
-  int ofMethod() {
-    return firstExtraLocal + holders.size();
+  int methodMonitorLocal() {
+    return firstExtraLocal + lockVariables.size();
   }
 
   /**
    * Returns the local variable for the next monitorenter or monitorexit instruction, or a negative
    * value if the analysis could not identify its monitor.
    */
-  int next() {
-    int index = holderIndexes.get(nextInstruction++);
+  int nextMonitorLocal() {
+    int index = lockVariableIndexes.get(nextInstruction++);
     return index == NONE ? NONE : firstExtraLocal + index;
   }
 
@@ -103,11 +103,11 @@ final class MonitorLocals extends MethodVisitor {
   }
 
   /** Returns the locals of a stack map frame with the extra variables appended. */
-  Object[] frame(int count, Object[] variables) {
+  Object[] extendFrame(int count, Object[] variables) {
     List<Object> all = new ArrayList<>(Arrays.asList(variables).subList(0, count));
     int size = count;
-    for (Object one : all) {
-      size += one.equals(Opcodes.LONG) || one.equals(Opcodes.DOUBLE) ? 1 : 0;
+    for (Object type : all) {
+      size += type.equals(Opcodes.LONG) || type.equals(Opcodes.DOUBLE) ? 1 : 0;
     }
     all.addAll(Collections.nCopies(firstExtraLocal - size, Opcodes.TOP));
     all.addAll(Collections.nCopies(count(), MONITOR_TYPE));
@@ -125,11 +125,11 @@ final class MonitorLocals extends MethodVisitor {
   public void visitInsn(int opcode) {
     if (opcode == Opcodes.MONITORENTER
         && previousLocal != NONE
-        && !holders.contains(previousLocal)) {
-      holders.add(previousLocal);
+        && !lockVariables.contains(previousLocal)) {
+      lockVariables.add(previousLocal);
     }
     if (opcode == Opcodes.MONITORENTER || opcode == Opcodes.MONITOREXIT) {
-      holderIndexes.add(holders.indexOf(previousLocal)); // NONE if it is not there.
+      lockVariableIndexes.add(lockVariables.indexOf(previousLocal)); // NONE if it is not there.
     }
     if (opcode != Opcodes.DUP) {
       previousLocal = NONE;

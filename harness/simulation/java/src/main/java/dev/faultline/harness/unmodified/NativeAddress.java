@@ -12,11 +12,11 @@ import java.nio.ByteOrder;
  */
 final class NativeAddress {
 
-  private static final int IPV4 = 2;
-  private static final int IPV6 = 10;
-  private static final int PORT_AT = 2;
-  private static final int IPV4_AT = 4;
-  private static final int IPV6_AT = 8;
+  private static final int AF_INET = 2;
+  private static final int AF_INET6 = 10;
+  private static final int PORT_OFFSET = 2;
+  private static final int IPV4_ADDRESS_OFFSET = 4;
+  private static final int IPV6_ADDRESS_OFFSET = 8;
   private static final int LENGTH = 28;
 
   private NativeAddress() {}
@@ -24,10 +24,11 @@ final class NativeAddress {
   static InetSocketAddress read(long address, int length) throws IOException {
     byte[] data = NativeMemory.read(address, length);
     ByteBuffer buffer = ByteBuffer.wrap(data);
-    boolean isIpv4 = buffer.order(ByteOrder.nativeOrder()).getShort(0) == IPV4;
+    boolean isIpv4 = buffer.order(ByteOrder.nativeOrder()).getShort(0) == AF_INET;
     byte[] host = new byte[isIpv4 ? 4 : 16];
-    System.arraycopy(data, isIpv4 ? IPV4_AT : IPV6_AT, host, 0, host.length);
-    int port = Short.toUnsignedInt(buffer.order(ByteOrder.BIG_ENDIAN).getShort(PORT_AT));
+    System.arraycopy(
+        data, isIpv4 ? IPV4_ADDRESS_OFFSET : IPV6_ADDRESS_OFFSET, host, 0, host.length);
+    int port = Short.toUnsignedInt(buffer.order(ByteOrder.BIG_ENDIAN).getShort(PORT_OFFSET));
     return new InetSocketAddress(InetAddress.getByAddress(host), port);
   }
 
@@ -35,9 +36,9 @@ final class NativeAddress {
     byte[] host = value.getAddress().getAddress();
     boolean isIpv4 = host.length == 4;
     ByteBuffer buffer = ByteBuffer.allocate(LENGTH);
-    buffer.order(ByteOrder.nativeOrder()).putShort(0, (short) (isIpv4 ? IPV4 : IPV6));
-    buffer.order(ByteOrder.BIG_ENDIAN).putShort(PORT_AT, (short) value.getPort());
-    buffer.put(isIpv4 ? IPV4_AT : IPV6_AT, host);
+    buffer.order(ByteOrder.nativeOrder()).putShort(0, (short) (isIpv4 ? AF_INET : AF_INET6));
+    buffer.order(ByteOrder.BIG_ENDIAN).putShort(PORT_OFFSET, (short) value.getPort());
+    buffer.put(isIpv4 ? IPV4_ADDRESS_OFFSET : IPV6_ADDRESS_OFFSET, host);
     NativeMemory.write(address, buffer.array(), 0, LENGTH);
   }
 }

@@ -34,9 +34,9 @@ public final class PatchedJvmLauncher implements PatchedJvm {
   /**
    * The JDK feature release whose private members the patch relies on. Later releases may differ.
    */
-  static final int FEATURE = 25;
+  static final int JDK_FEATURE_VERSION = 25;
 
-  private static final List<String> OPENED =
+  private static final List<String> OPENED_PACKAGES =
       List.of(
           "java.base/java.lang",
           "java.base/java.util",
@@ -53,7 +53,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
   public PatchedJvmLauncher() {}
 
   @Override
-  public boolean isCurrent() {
+  public boolean isThisJvmPatched() {
     return Hooks.definer != null;
   }
 
@@ -72,10 +72,10 @@ public final class PatchedJvmLauncher implements PatchedJvm {
   @Override
   public List<String> command(String main, List<String> arguments, Compilers compilers)
       throws EnvironmentException {
-    if (Runtime.version().feature() != FEATURE) {
+    if (Runtime.version().feature() != JDK_FEATURE_VERSION) {
       throw new EnvironmentException(
           "simulating unmodified servers requires Java "
-              + FEATURE
+              + JDK_FEATURE_VERSION
               + ", but this is Java "
               + Runtime.version(),
           NodePrograms.JAVA_REMEDY);
@@ -87,7 +87,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
     for (String module : modules) {
       command.add("--patch-module=" + module + "=" + patch.resolve(module));
     }
-    for (String opened : OPENED) {
+    for (String opened : OPENED_PACKAGES) {
       command.add("--add-opens=" + opened + "=ALL-UNNAMED");
     }
     String hooks = Hooks.class.getPackageName();
@@ -120,7 +120,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
       command.add("-XX:CompileThresholdScaling=0.1");
     }
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(own -> INHERITED_OPTIONS.stream().anyMatch(own::startsWith))
+        .filter(option -> INHERITED_OPTIONS.stream().anyMatch(option::startsWith))
         .forEach(command::add);
     // Build tools set these without command-line options.
     System.getProperties().stringPropertyNames().stream()
@@ -137,8 +137,8 @@ public final class PatchedJvmLauncher implements PatchedJvm {
   }
 
   @Override
-  public SortedMap<String, Boolean> methods() {
-    return MarkedMethods.all();
+  public SortedMap<String, Boolean> methodCoverage() {
+    return MethodCoverageInstrumenter.coverage();
   }
 
   private static List<String> modules(Path patch) throws EnvironmentException {
@@ -155,14 +155,14 @@ public final class PatchedJvmLauncher implements PatchedJvm {
 
   private static Path patch() throws EnvironmentException {
     try {
-      return JavaPatch.in(FileTree.cache());
-    } catch (JavaPatch.UnknownJavaException e) {
+      return JavaPatch.getOrCreate(FileTree.cacheDirectory());
+    } catch (JavaPatch.UnsupportedJdkException e) {
       throw new EnvironmentException(
           "this JDK cannot simulate unmodified servers: "
               + Runtime.version()
               + " has no "
               + e.getMessage(),
-          "Use another release of Java " + FEATURE + ", or --cluster process.",
+          "Use another release of Java " + JDK_FEATURE_VERSION + ", or --cluster process.",
           e);
     } catch (IOException e) {
       throw writeFailure(e);
@@ -171,7 +171,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
 
   private static EnvironmentException writeFailure(IOException e) {
     return new EnvironmentException(
-        "cannot write the instrumented JDK classes to " + FileTree.cache() + ": " + e,
+        "cannot write the instrumented JDK classes to " + FileTree.cacheDirectory() + ": " + e,
         "Make the directory writable, or set XDG_CACHE_HOME to another one.",
         e);
   }
@@ -184,9 +184,9 @@ public final class PatchedJvmLauncher implements PatchedJvm {
     Hooks.prepare();
     JavaRandomness.install();
     Hooks.definer = new Rewriter();
-    System.setIn(new Input());
-    System.setOut(new PrintStream(new Output(System.out), true, StandardCharsets.UTF_8));
-    System.setErr(new PrintStream(new Output(System.err), true, StandardCharsets.UTF_8));
+    System.setIn(new BlockingInput());
+    System.setOut(new PrintStream(new PerProcessOutput(System.out), true, StandardCharsets.UTF_8));
+    System.setErr(new PrintStream(new PerProcessOutput(System.err), true, StandardCharsets.UTF_8));
     try {
       Method main = Class.forName(arguments[0]).getMethod("main", String[].class);
       main.setAccessible(true); // Its class need not be public.
@@ -197,7 +197,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
   }
 
   /** A standard input on which reads block forever. This JVM itself reads no input. */
-  private static final class Input extends InputStream {
+  private static final class BlockingInput extends InputStream {
 
     @Override
     public int read() throws IOException {
@@ -219,21 +219,21 @@ public final class PatchedJvmLauncher implements PatchedJvm {
    * Routes output to the log of the current simulated process, or to the real stream outside the
    * simulation.
    */
-  private static final class Output extends OutputStream {
+  private static final class PerProcessOutput extends OutputStream {
 
-    private final PrintStream own;
+    private final PrintStream realStream;
 
-    Output(PrintStream own) {
-      this.own = own;
+    PerProcessOutput(PrintStream realStream) {
+      this.realStream = realStream;
     }
 
     private OutputStream stream() {
-      return Hooks.isSimulated() ? JavaWorld.current().process().output() : own;
+      return Hooks.isSimulated() ? JavaThreadScheduler.current().process().output() : realStream;
     }
 
     @Override
-    public void write(int one) throws IOException {
-      stream().write(one);
+    public void write(int value) throws IOException {
+      stream().write(value);
     }
 
     @Override
@@ -244,7 +244,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
     @Override
     public void flush() throws IOException {
       if (!Hooks.isSimulated()) {
-        own.flush();
+        realStream.flush();
       }
     }
   }

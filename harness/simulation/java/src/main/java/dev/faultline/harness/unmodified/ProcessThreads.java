@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The platform threads of one simulated process. It keeps them in lists, because hashing a thread
  * would assign it an identity hash code, and so change those that the program sees later.
  */
-final class ProcessThreads implements Threads.Table {
+final class ProcessThreads implements Threads.ThreadTable {
 
   private final ThreadGroup mainGroup = new ThreadGroup(systemGroup(), "main");
   private final List<Thread> live = new ArrayList<>();

@@ -2,10 +2,10 @@ package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.unmodified.hooks.Classes;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
-import dev.faultline.harness.unmodified.hooks.Hashes;
 import dev.faultline.harness.unmodified.hooks.Hooks;
-import dev.faultline.harness.unmodified.hooks.Machine;
-import dev.faultline.harness.unmodified.hooks.Monitors;
+import dev.faultline.harness.unmodified.hooks.IdentityHashes;
+import dev.faultline.harness.unmodified.hooks.MachineHooks;
+import dev.faultline.harness.unmodified.hooks.MonitorHooks;
 import dev.faultline.harness.unmodified.hooks.Statics;
 import dev.faultline.harness.unmodified.hooks.Threads;
 import java.lang.reflect.Method;
@@ -39,22 +39,22 @@ final class Rewriter implements Hooks.Definer {
    * The offset of the minor version in a class file and, below, the minor version that marks
    * preview features.
    */
-  private static final int MINOR_VERSION = 4;
+  private static final int MINOR_VERSION_OFFSET = 4;
 
-  private static final int PREVIEW = 0xffff;
+  private static final int PREVIEW_MINOR_VERSION = 0xffff;
 
   /**
    * The hook methods by name. An overloaded hook is never called by its name alone, but with an
    * explicit descriptor.
    */
-  private static final Map<String, Method> CALLED =
+  private static final Map<String, Method> HOOK_METHODS =
       Stream.of(
               Hooks.class,
               Classes.class,
-              Machine.class,
+              MachineHooks.class,
               FileHooks.class,
-              Hashes.class,
-              Monitors.class,
+              IdentityHashes.class,
+              MonitorHooks.class,
               Statics.class,
               Threads.class)
           .flatMap(type -> Arrays.stream(type.getMethods()))
@@ -66,14 +66,14 @@ final class Rewriter implements Hooks.Definer {
    * Static methods of Thread. They are matched regardless of owner, because subclasses call them
    * through their own class name.
    */
-  private static final List<String> THREADS =
+  private static final List<String> THREAD_METHODS =
       List.of("currentThread()Ljava/lang/Thread;", "onSpinWait()V");
 
   /**
    * JDK thread pool classes that park their own platform threads. Their spin loops need not yield:
    * each is bounded, and a worker spins hundreds of times whenever it runs out of tasks.
    */
-  private static final List<String> POOLS =
+  private static final List<String> POOL_CLASSES =
       List.of(
           "java/util/concurrent/ForkJoinPool",
           "java/util/concurrent/ForkJoinTask",
@@ -91,7 +91,7 @@ final class Rewriter implements Hooks.Definer {
           "jdk/internal/net/http/HttpClientImpl.ASYNC_POOL");
 
   /** Methods that access per-process state. Each has a hook of the same name. */
-  private static final List<String> OF_PROCESS =
+  private static final List<String> PER_PROCESS_METHODS =
       List.of(
           "java/lang/Class.desiredAssertionStatus",
           "java/lang/ClassLoader.getSystemClassLoader",
@@ -113,7 +113,7 @@ final class Rewriter implements Hooks.Definer {
    * The subset of those methods that is not redirected in the JDK's own classes, since the JDK
    * needs its native code.
    */
-  private static final List<String> OF_SERVERS =
+  private static final List<String> NON_JDK_ONLY_METHODS =
       List.of("desiredAssertionStatus", "gc", "load", "loadLibrary");
 
   /**
@@ -121,8 +121,8 @@ final class Rewriter implements Hooks.Definer {
    * prefixed with the calling class. A hook that starts with a plus sign receives the method's
    * result instead of replacing the call.
    */
-  private static final Map<String, String> IN_BASE =
-      table(
+  private static final Map<String, String> JAVA_BASE_HOOKS =
+      parseTable(
           """
           java/lang/System.nanoTime nanoTime
           java/lang/System.currentTimeMillis currentTimeMillis
@@ -153,7 +153,7 @@ final class Rewriter implements Hooks.Definer {
           """);
 
   /** Strings for a quick pre-check: every class with a call to rewrite contains one of them. */
-  private static final List<String> SIGNS =
+  private static final List<String> REWRITE_MARKERS =
       List.of(
           "currentThread",
           "onSpinWait",
@@ -173,48 +173,51 @@ final class Rewriter implements Hooks.Definer {
   public byte[] define(@Nullable ClassLoader loader, @Nullable String name, byte[] bytes) {
     // Faultline uses JNA outside the simulation. System.load binds a library to its caller's class
     // loader, so JNA would not find its native methods if a hook made that call.
-    if (isOwn(loader) && "com.sun.jna.Native".equals(name)) {
+    if (isHarnessLoader(loader) && "com.sun.jna.Native".equals(name)) {
       return bytes;
     }
-    SharedLoader.Outlines outlines = isOwn(loader) ? null : SharedLoader.outlines(loader);
-    if (outlines != null) {
+    SharedLoader.MetadataCache metadata =
+        isHarnessLoader(loader) ? null : SharedLoader.metadataCache(loader);
+    if (metadata != null) {
       ClassReader reader = new ClassReader(bytes);
       checkVersion(reader);
       Statics.enterLoader(); // The loader is asked for the classes that this one references.
       try {
-        return shared(
+        return rewriteShared(
             reader,
-            outlines.of(reader.getClassName(), bytes),
-            outlines,
+            metadata.of(reader.getClassName(), bytes),
+            metadata,
             true,
             loader instanceof SharedLoader);
       } catch (MethodTooLargeException e) {
-        lacks("the class " + reader.getClassName() + ", of which a method is too large");
+        recordUnsupported(
+            "the class " + reader.getClassName() + ", of which a method is too large");
         throw new LinkageError(e.getMessage(), e);
       } finally {
         Statics.leaveLoader();
       }
     }
-    return hasSign(bytes) ? outsideOfBase(bytes, true) : bytes;
+    return mayNeedRewrite(bytes) ? rewriteOutsideJavaBase(bytes, true) : bytes;
   }
 
   /**
    * Rewrites a class that processes share, so that each process has its own static fields.
    *
-   * @param isOfServer whether to record method coverage
+   * @param recordsCoverage whether to record method coverage
    */
-  private static byte[] shared(
+  private static byte[] rewriteShared(
       ClassReader reader,
       ClassMetadata self,
-      ClassMetadata.Lookup others,
+      ClassMetadata.Lookup lookup,
       boolean chargesClockReads,
-      boolean isOfServer) {
+      boolean recordsCoverage) {
     ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
-    ClassVisitor last = isOfServer ? new MarkedMethods(self.name, writer) : writer;
+    ClassVisitor last =
+        recordsCoverage ? new MethodCoverageInstrumenter(self.name, writer) : writer;
     Map<String, MonitorLocals> monitors = MonitorLocals.of(reader);
     reader.accept(
         new SharedClass(
-            hooked(last, new AtomicBoolean(), chargesClockReads), self, others, monitors),
+            hookingVisitor(last, new AtomicBoolean(), chargesClockReads), self, lookup, monitors),
         monitors.isEmpty() ? 0 : ClassReader.EXPAND_FRAMES);
     return writer.toByteArray();
   }
@@ -222,17 +225,19 @@ final class Rewriter implements Hooks.Definer {
   /**
    * Rewrites a JDK class so that each process has its own static fields.
    *
-   * @param others looks up the other classes that are rewritten in this way
+   * @param lookup looks up the other classes that are rewritten in this way
    */
-  static byte[] shared(byte[] bytes, ClassMetadata.Lookup others) {
+  static byte[] rewriteShared(byte[] bytes, ClassMetadata.Lookup lookup) {
     ClassReader reader = new ClassReader(bytes);
-    return shared(
-        reader, Objects.requireNonNull(others.apply(reader.getClassName())), others, false, false);
+    return rewriteShared(
+        reader, Objects.requireNonNull(lookup.apply(reader.getClassName())), lookup, false, false);
   }
 
   @Override
-  public @Nullable Class<?> defined(ClassLoader loader, byte[] bytes) {
-    return !isOwn(loader) && loader instanceof SharedLoader shared ? shared.defined(bytes) : null;
+  public @Nullable Class<?> findDefined(ClassLoader loader, byte[] bytes) {
+    return !isHarnessLoader(loader) && loader instanceof SharedLoader shared
+        ? shared.findDefined(bytes)
+        : null;
   }
 
   /**
@@ -240,9 +245,9 @@ final class Rewriter implements Hooks.Definer {
    * accepts such classes.
    */
   private static void checkVersion(ClassReader reader) {
-    if (reader.readUnsignedShort(MINOR_VERSION) == PREVIEW
+    if (reader.readUnsignedShort(MINOR_VERSION_OFFSET) == PREVIEW_MINOR_VERSION
         && Hooks.isSimulated()
-        && !JavaWorld.current().process().hasPreview()) {
+        && !JavaThreadScheduler.current().process().hasPreview()) {
       throw new UnsupportedClassVersionError(
           "Preview features are not enabled for "
               + reader.getClassName()
@@ -251,9 +256,9 @@ final class Rewriter implements Hooks.Definer {
   }
 
   /** Records that the current process needs something that the simulator does not provide. */
-  static void lacks(String what) {
+  static void recordUnsupported(String feature) {
     if (Hooks.isSimulated()) {
-      JavaWorld.current().process().lacks(what);
+      JavaThreadScheduler.current().process().recordUnsupported(feature);
     }
   }
 
@@ -261,12 +266,12 @@ final class Rewriter implements Hooks.Definer {
    * Returns whether {@code loader} is the simulator's own loader, which loads the rewriter's
    * dependencies and no server classes.
    */
-  private static boolean isOwn(@Nullable ClassLoader loader) {
+  private static boolean isHarnessLoader(@Nullable ClassLoader loader) {
     return Rewriter.class.getClassLoader().equals(loader);
   }
 
   /** Parses a table that has a key and a value on each line. */
-  static Map<String, String> table(String lines) {
+  static Map<String, String> parseTable(String lines) {
     Map<String, String> table = new LinkedHashMap<>();
     lines
         .lines()
@@ -277,25 +282,26 @@ final class Rewriter implements Hooks.Definer {
   }
 
   /** Returns the hook method with the given name, which must not be overloaded. */
-  static Method called(String name) {
-    return Objects.requireNonNull(CALLED.get(name), name);
+  static Method hookMethod(String name) {
+    return Objects.requireNonNull(HOOK_METHODS.get(name), name);
   }
 
-  /** Emits a call of the named hook into {@code from}. */
-  static void call(MethodVisitor from, String name) {
-    Method called = called(name);
-    from.visitMethodInsn(
-        Modifier.isStatic(called.getModifiers()) ? Opcodes.INVOKESTATIC : Opcodes.INVOKEVIRTUAL,
-        Type.getInternalName(called.getDeclaringClass()),
+  /** Emits a call of the named hook into {@code visitor}. */
+  static void emitHookCall(MethodVisitor visitor, String name) {
+    Method hookMethod = hookMethod(name);
+    visitor.visitMethodInsn(
+        Modifier.isStatic(hookMethod.getModifiers()) ? Opcodes.INVOKESTATIC : Opcodes.INVOKEVIRTUAL,
+        Type.getInternalName(hookMethod.getDeclaringClass()),
         name,
-        Type.getMethodDescriptor(called),
+        Type.getMethodDescriptor(hookMethod),
         false);
   }
 
-  private static boolean hasSign(byte[] bytes) {
+  private static boolean mayNeedRewrite(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
-    for (String sign : SIGNS) { // No lambda: its class would be passed to this rewriter too.
-      if (text.contains(sign)) {
+    for (String marker :
+        REWRITE_MARKERS) { // No lambda: its class would be passed to this rewriter too.
+      if (text.contains(marker)) {
         return true;
       }
     }
@@ -310,15 +316,15 @@ final class Rewriter implements Hooks.Definer {
    *     classes, which are initialized once per JVM, so that only the first run would spend that
    *     time.
    */
-  static byte[] outsideOfBase(byte[] bytes, boolean chargesClockReads) {
+  static byte[] rewriteOutsideJavaBase(byte[] bytes, boolean chargesClockReads) {
     ClassReader reader = new ClassReader(bytes);
     ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
     AtomicBoolean changed = new AtomicBoolean();
-    reader.accept(hooked(writer, changed, chargesClockReads), 0);
+    reader.accept(hookingVisitor(writer, changed, chargesClockReads), 0);
     return changed.get() ? writer.toByteArray() : bytes;
   }
 
-  private static ClassVisitor hooked(
+  private static ClassVisitor hookingVisitor(
       ClassVisitor next, AtomicBoolean changed, boolean chargesClockReads) {
     return new ClassVisitor(Opcodes.ASM9, next) {
       @Override
@@ -328,7 +334,7 @@ final class Rewriter implements Hooks.Definer {
           String descriptor,
           @Nullable String signature,
           String @Nullable [] exceptions) {
-        return outer(
+        return redirectOutsideJavaBase(
             super.visitMethod(access, name, descriptor, signature, exceptions),
             changed,
             chargesClockReads);
@@ -337,16 +343,16 @@ final class Rewriter implements Hooks.Definer {
   }
 
   /** Returns a visitor that redirects the calls in a method outside java.base. */
-  private static MethodVisitor outer(
+  private static MethodVisitor redirectOutsideJavaBase(
       MethodVisitor next, AtomicBoolean changed, boolean chargesClockReads) {
     return new HookedMethod(next, changed) {
       @Override
       public void visitMethodInsn(
           int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        Handle standIn =
-            standIn(opcode == Opcodes.INVOKESTATIC, owner, name, descriptor, chargesClockReads);
-        if (standIn != null && !isOfSuperclass(opcode, name)) {
-          hook(standIn.getName(), standIn.getDesc());
+        Handle replacement =
+            replacement(opcode == Opcodes.INVOKESTATIC, owner, name, descriptor, chargesClockReads);
+        if (replacement != null && !isSuperHashCode(opcode, name)) {
+          hook(replacement.getName(), replacement.getDesc());
           return;
         }
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
@@ -363,16 +369,16 @@ final class Rewriter implements Hooks.Definer {
         Object[] hooked = arguments.clone();
         for (int i = 0; i < hooked.length; i++) {
           if (hooked[i] instanceof Handle method) {
-            Handle standIn =
-                standIn(
+            Handle replacement =
+                replacement(
                     method.getTag() == Opcodes.H_INVOKESTATIC,
                     method.getOwner(),
                     method.getName(),
                     method.getDesc(),
                     chargesClockReads);
-            if (standIn != null) {
+            if (replacement != null) {
               changed.set(true);
-              hooked[i] = standIn;
+              hooked[i] = replacement;
             }
           }
         }
@@ -385,15 +391,15 @@ final class Rewriter implements Hooks.Definer {
    * Returns whether this is a {@code super.hashCode()} call, whose enclosing call is already
    * hooked.
    */
-  private static boolean isOfSuperclass(int opcode, String name) {
+  private static boolean isSuperHashCode(int opcode, String name) {
     return opcode == Opcodes.INVOKESPECIAL && name.equals("hashCode");
   }
 
   /** Returns the hook that replaces a method, or null if there is none. */
-  private static @Nullable Handle standIn(
+  private static @Nullable Handle replacement(
       boolean isStatic, String owner, String name, String descriptor, boolean chargesClockReads) {
     if (!isStatic && (name + descriptor).equals("hashCode()I")) {
-      return handle("hashOf", Type.getMethodDescriptor(called("hashOf")));
+      return handle("hashOf", Type.getMethodDescriptor(hookMethod("hashOf")));
     }
     String hook =
         switch (owner + "." + name) {
@@ -403,9 +409,9 @@ final class Rewriter implements Hooks.Definer {
           case "java/lang/System.currentTimeMillis" ->
               chargesClockReads ? "chargedCurrentTimeMillis" : name;
           default ->
-              (isStatic && THREADS.contains(name + descriptor))
-                      || (OF_PROCESS.contains(owner + "." + name)
-                          && (chargesClockReads || !OF_SERVERS.contains(name)))
+              (isStatic && THREAD_METHODS.contains(name + descriptor))
+                      || (PER_PROCESS_METHODS.contains(owner + "." + name)
+                          && (chargesClockReads || !NON_JDK_ONLY_METHODS.contains(name)))
                   ? name
                   : null;
         };
@@ -420,20 +426,24 @@ final class Rewriter implements Hooks.Definer {
 
   /** Returns the internal name of the class that declares the named hook and its overloads. */
   private static String owner(String hook) {
-    return Type.getInternalName(called(hook).getDeclaringClass());
+    return Type.getInternalName(hookMethod(hook).getDeclaringClass());
   }
 
   /**
-   * Returns a visitor that redirects the calls in a method of the java.base class {@code within}.
+   * Returns a visitor that redirects the calls in a method of the java.base class {@code
+   * className}.
    */
-  static MethodVisitor inner(String within, MethodVisitor next, AtomicBoolean changed) {
-    String caller = POOLS.contains(within) ? "pool:" : within + ":";
+  static MethodVisitor redirectInJavaBase(
+      String className, MethodVisitor next, AtomicBoolean changed) {
+    String caller = POOL_CLASSES.contains(className) ? "pool:" : className + ":";
     return new HookedMethod(next, changed) {
       @Override
       public void visitMethodInsn(
           int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        String method = isOfSuperclass(opcode, name) ? "" : owner + "." + name;
-        String hook = IN_BASE.getOrDefault(caller + method, IN_BASE.getOrDefault(method, "+"));
+        String method = isSuperHashCode(opcode, name) ? "" : owner + "." + name;
+        String hook =
+            JAVA_BASE_HOOKS.getOrDefault(
+                caller + method, JAVA_BASE_HOOKS.getOrDefault(method, "+"));
         boolean isAfter = hook.charAt(0) == '+';
         if (isAfter) {
           super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
@@ -448,7 +458,7 @@ final class Rewriter implements Hooks.Definer {
       @Override
       public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
         super.visitFieldInsn(opcode, owner, name, descriptor);
-        if (within.equals("java/lang/ProcessHandleImpl")
+        if (className.equals("java/lang/ProcessHandleImpl")
             && opcode == Opcodes.GETFIELD
             && name.equals("pid")) {
           hook("pid");
@@ -474,7 +484,7 @@ final class Rewriter implements Hooks.Definer {
 
     void hook(String name) {
       changed.set(true);
-      call(mv, name);
+      emitHookCall(mv, name);
     }
 
     @Override

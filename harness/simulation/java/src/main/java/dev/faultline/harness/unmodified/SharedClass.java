@@ -21,10 +21,10 @@ import org.objectweb.asm.Type;
  *       initialize the class: in static methods, in constructors, at {@code new}, and at static
  *       field accesses.
  *   <li>The class's monitor is replaced by one monitor per process. {@link
- *       dev.faultline.harness.unmodified.hooks.Monitors} describes the check that precedes entering
- *       a monitor.
+ *       dev.faultline.harness.unmodified.hooks.MonitorHooks} describes the check that precedes
+ *       entering a monitor.
  *   <li>Loop iterations, and accesses that other threads may see immediately, become preemption
- *       points that are counted in {@link Statics#steps}.
+ *       points that are counted in {@link Statics#stepsLeft}.
  * </ul>
  */
 final class SharedClass extends ClassVisitor {
@@ -37,21 +37,21 @@ final class SharedClass extends ClassVisitor {
   private static final String INITIALIZER = Statics.INITIALIZER;
 
   /** The class loader methods that run under the loader's own locks. */
-  private static final List<String> OF_LOADERS =
+  private static final List<String> CLASS_LOADER_METHODS =
       List.of("loadClass", "findClass", "findResource", "findResources", "getResourceAsStream");
 
   /** The first class file version that allows static methods in interfaces. */
-  private static final int STATIC_IN_INTERFACES = Opcodes.V1_8;
+  private static final int MIN_INTERFACE_METHOD_VERSION = Opcodes.V1_8;
 
   final ClassMetadata self;
-  final ClassMetadata.Lookup others;
+  final ClassMetadata.Lookup lookup;
   private final Map<String, MonitorLocals> monitors;
 
   /**
    * The generated static initializer, which allocates the per-process arrays. Null if the class has
    * no per-process state.
    */
-  private @Nullable MethodVisitor arrays;
+  private @Nullable MethodVisitor staticInitializer;
 
   /** Whether the class file has stack map frames. */
   boolean hasFrames;
@@ -59,15 +59,15 @@ final class SharedClass extends ClassVisitor {
   SharedClass(
       ClassVisitor next,
       ClassMetadata self,
-      ClassMetadata.Lookup others,
+      ClassMetadata.Lookup lookup,
       Map<String, MonitorLocals> monitors) {
     super(Opcodes.ASM9, next);
     this.self = self;
-    this.others = others;
+    this.lookup = lookup;
     this.monitors = monitors;
   }
 
-  static boolean is(int access, int flag) {
+  static boolean hasFlag(int access, int flag) {
     return (access & flag) != 0;
   }
 
@@ -87,29 +87,30 @@ final class SharedClass extends ClassVisitor {
       @Nullable String signature,
       @Nullable String parent,
       String[] interfaces) {
-    boolean isOld = self.isInterface() && (version & 0xffff) < STATIC_IN_INTERFACES;
+    boolean isOldInterface =
+        self.isInterface() && (version & 0xffff) < MIN_INTERFACE_METHOD_VERSION;
     hasFrames = (version & 0xffff) >= Opcodes.V1_6;
     super.visit(
-        isOld && self.isInitialized() ? STATIC_IN_INTERFACES : version,
+        isOldInterface && self.needsInitialization() ? MIN_INTERFACE_METHOD_VERSION : version,
         access,
         name,
         signature,
         parent,
         interfaces);
-    if (self.isInitialized()) {
-      arrays = super.visitMethod(Opcodes.ACC_STATIC, "<clinit>", "()V", null, null);
-      arrays.visitCode();
-      arrays.visitMethodInsn(
+    if (self.needsInitialization()) {
+      staticInitializer = super.visitMethod(Opcodes.ACC_STATIC, "<clinit>", "()V", null, null);
+      staticInitializer.visitCode();
+      staticInitializer.visitMethodInsn(
           Opcodes.INVOKESTATIC,
           "java/lang/invoke/MethodHandles",
           "lookup",
           "()Ljava/lang/invoke/MethodHandles$Lookup;",
           false);
-      Rewriter.call(arrays, "of");
-      arrays.visitInsn(Opcodes.DUP);
-      arrays.visitFieldInsn(Opcodes.PUTSTATIC, name, HELPER, "L" + STATICS + ";");
-      arrays.visitFieldInsn(Opcodes.GETFIELD, STATICS, "isReady", "[Z");
-      arrays.visitFieldInsn(Opcodes.PUTSTATIC, name, READY, "[Z");
+      Rewriter.emitHookCall(staticInitializer, "of");
+      staticInitializer.visitInsn(Opcodes.DUP);
+      staticInitializer.visitFieldInsn(Opcodes.PUTSTATIC, name, HELPER, "L" + STATICS + ";");
+      staticInitializer.visitFieldInsn(Opcodes.GETFIELD, STATICS, "isReady", "[Z");
+      staticInitializer.visitFieldInsn(Opcodes.PUTSTATIC, name, READY, "[Z");
       declare(HELPER, "L" + STATICS + ";", Opcodes.ACC_PUBLIC);
       declare(READY, "[Z", Opcodes.ACC_PUBLIC);
     }
@@ -127,17 +128,18 @@ final class SharedClass extends ClassVisitor {
       String descriptor,
       @Nullable String signature,
       @Nullable Object value) {
-    if (arrays == null || !self.variables.contains(name + descriptor)) {
+    if (staticInitializer == null || !self.staticVariables.contains(name + descriptor)) {
       return super.visitField(access, name, descriptor, signature, value);
     }
-    int seenBy = Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED | Opcodes.ACC_PRIVATE;
+    int visibilityMask = Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED | Opcodes.ACC_PRIVATE;
     String array = Statics.perProcessFieldName(name, descriptor);
     String type = arrayType(descriptor);
-    declare(array, type, access & seenBy);
-    arrays.visitIntInsn(Opcodes.BIPUSH, isReference(descriptor) ? 'L' : descriptor.charAt(0));
-    Rewriter.call(arrays, "newSlots");
-    arrays.visitTypeInsn(Opcodes.CHECKCAST, type);
-    arrays.visitFieldInsn(Opcodes.PUTSTATIC, self.name, array, type);
+    declare(array, type, access & visibilityMask);
+    staticInitializer.visitIntInsn(
+        Opcodes.BIPUSH, isReference(descriptor) ? 'L' : descriptor.charAt(0));
+    Rewriter.emitHookCall(staticInitializer, "newSlots");
+    staticInitializer.visitTypeInsn(Opcodes.CHECKCAST, type);
+    staticInitializer.visitFieldInsn(Opcodes.PUTSTATIC, self.name, array, type);
     return super.visitField(access, name, descriptor, signature, value); // Kept for reflection.
   }
 
@@ -148,7 +150,7 @@ final class SharedClass extends ClassVisitor {
       String descriptor,
       @Nullable String signature,
       String @Nullable [] exceptions) {
-    if (arrays != null && name.equals("<clinit>")) {
+    if (staticInitializer != null && name.equals("<clinit>")) {
       int hidden = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
       return new SharedMethod(
           this,
@@ -158,12 +160,12 @@ final class SharedClass extends ClassVisitor {
           false,
           true);
     }
-    boolean isStatic = is(access, Opcodes.ACC_STATIC);
+    boolean isStatic = hasFlag(access, Opcodes.ACC_STATIC);
     if (!isStatic
-        && !is(access, Opcodes.ACC_ABSTRACT)
-        && OF_LOADERS.contains(name)
+        && !hasFlag(access, Opcodes.ACC_ABSTRACT)
+        && CLASS_LOADER_METHODS.contains(name)
         && self.isLoader()) {
-      writeLoading(
+      writeLoaderWrapper(
           super.visitMethod(
               access & ~Opcodes.ACC_SYNCHRONIZED, name, descriptor, signature, exceptions),
           name,
@@ -177,60 +179,61 @@ final class SharedClass extends ClassVisitor {
           false,
           false);
     }
-    boolean begins =
-        arrays != null
-            && !is(access, Opcodes.ACC_ABSTRACT | Opcodes.ACC_NATIVE)
+    boolean triggersInitialization =
+        staticInitializer != null
+            && !hasFlag(access, Opcodes.ACC_ABSTRACT | Opcodes.ACC_NATIVE)
             && (isStatic ? !name.startsWith("lambda$") : name.equals("<init>"));
     return new SharedMethod(
         this,
         super.visitMethod(
-            is(access, Opcodes.ACC_NATIVE) ? access : access & ~Opcodes.ACC_SYNCHRONIZED,
+            hasFlag(access, Opcodes.ACC_NATIVE) ? access : access & ~Opcodes.ACC_SYNCHRONIZED,
             name,
             descriptor,
             signature,
             exceptions),
         monitors.get(name + descriptor),
         access,
-        begins,
-        begins);
+        triggersInitialization,
+        triggersInitialization);
   }
 
   @Override
   public void visitEnd() {
-    if (arrays != null) {
-      end(arrays);
-      writeUse();
+    if (staticInitializer != null) {
+      finishMethod(staticInitializer);
+      writeInitializationCheck();
       writeInitialize();
     }
     super.visitEnd();
   }
 
-  private void frame(MethodVisitor method, Object... stack) {
+  private void emitFrame(MethodVisitor method, Object... stack) {
     if (hasFrames) {
       method.visitFrame(Opcodes.F_FULL, 0, new Object[0], stack.length, stack);
     }
   }
 
-  private static void end(MethodVisitor method) {
+  private static void finishMethod(MethodVisitor method) {
     method.visitInsn(Opcodes.RETURN);
     method.visitMaxs(0, 0);
     method.visitEnd();
   }
 
-  static void pushHelper(MethodVisitor method, ClassMetadata of) {
-    method.visitFieldInsn(Opcodes.GETSTATIC, of.name, HELPER, "L" + STATICS + ";");
+  static void pushHelper(MethodVisitor method, ClassMetadata type) {
+    method.visitFieldInsn(Opcodes.GETSTATIC, type.name, HELPER, "L" + STATICS + ";");
   }
 
   /**
-   * Emits code that initializes {@code used} for the current process. Interfaces are initialized
+   * Emits code that initializes {@code type} for the current process. Interfaces are initialized
    * through their helper object, because old class files cannot call static interface methods.
    */
-  static void use(MethodVisitor method, ClassMetadata used) {
-    if (used.isInterface()) {
-      pushHelper(method, used);
-      Rewriter.call(method, "use");
+  static void emitInitializationCheck(MethodVisitor method, ClassMetadata type) {
+    if (type.isInterface()) {
+      pushHelper(method, type);
+      Rewriter.emitHookCall(method, "use");
     } else {
-      method.visitMethodInsn(Opcodes.INVOKESTATIC, used.name, Statics.USE, "()V", false);
+      method.visitMethodInsn(
+          Opcodes.INVOKESTATIC, type.name, Statics.INIT_CHECK_METHOD, "()V", false);
     }
   }
 
@@ -238,19 +241,19 @@ final class SharedClass extends ClassVisitor {
    * Generates the initialization check that every use of the class calls. It is kept short so that
    * the JIT inlines it.
    */
-  private void writeUse() {
+  private void writeInitializationCheck() {
     int access = Opcodes.ACC_PUBLIC | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
-    MethodVisitor method = super.visitMethod(access, Statics.USE, "()V", null, null);
-    Label over = new Label();
+    MethodVisitor method = super.visitMethod(access, Statics.INIT_CHECK_METHOD, "()V", null, null);
+    Label done = new Label();
     method.visitCode();
     method.visitFieldInsn(Opcodes.GETSTATIC, self.name, READY, "[Z");
     method.visitFieldInsn(Opcodes.GETSTATIC, STATICS, "process", "I");
     method.visitInsn(Opcodes.BALOAD);
-    method.visitJumpInsn(Opcodes.IFNE, over);
+    method.visitJumpInsn(Opcodes.IFNE, done);
     method.visitMethodInsn(Opcodes.INVOKESTATIC, self.name, INITIALIZE, "()V", self.isInterface());
-    method.visitLabel(over);
-    frame(method);
-    end(method);
+    method.visitLabel(done);
+    emitFrame(method);
+    finishMethod(method);
   }
 
   /**
@@ -258,12 +261,12 @@ final class SharedClass extends ClassVisitor {
    * such methods, and a thread that blocks on a lock inside that call cannot yield to other
    * threads, including the lock's holder.
    */
-  private void writeLoading(MethodVisitor method, String name, String descriptor) {
+  private void writeLoaderWrapper(MethodVisitor method, String name, String descriptor) {
     Label from = new Label();
     Label to = new Label();
     method.visitTryCatchBlock(from, to, to, null);
     method.visitCode();
-    Rewriter.call(method, "enterLoader");
+    Rewriter.emitHookCall(method, "enterLoader");
     method.visitLabel(from);
     method.visitVarInsn(Opcodes.ALOAD, 0);
     int variable = 1;
@@ -273,11 +276,11 @@ final class SharedClass extends ClassVisitor {
     }
     method.visitMethodInsn(
         Opcodes.INVOKESPECIAL, self.name, PREFIX + name, descriptor, self.isInterface());
-    Rewriter.call(method, "leaveLoader");
+    Rewriter.emitHookCall(method, "leaveLoader");
     method.visitInsn(Type.getReturnType(descriptor).getOpcode(Opcodes.IRETURN));
     method.visitLabel(to);
-    frame(method, "java/lang/Throwable");
-    Rewriter.call(method, "leaveLoader");
+    emitFrame(method, "java/lang/Throwable");
+    Rewriter.emitHookCall(method, "leaveLoader");
     method.visitInsn(Opcodes.ATHROW);
     method.visitMaxs(0, 0);
     method.visitEnd();
@@ -289,36 +292,36 @@ final class SharedClass extends ClassVisitor {
     Label from = new Label();
     Label to = new Label();
     Label failed = new Label();
-    Label over = new Label();
+    Label done = new Label();
     method.visitTryCatchBlock(from, to, failed, null);
     method.visitCode();
     pushHelper(method, self);
-    Rewriter.call(method, "begin");
-    method.visitJumpInsn(Opcodes.IFEQ, over);
+    Rewriter.emitHookCall(method, "begin");
+    method.visitJumpInsn(Opcodes.IFEQ, done);
     method.visitLabel(from);
-    self.before().forEach(one -> use(method, one));
+    self.supertypesToInitialize().forEach(supertype -> emitInitializationCheck(method, supertype));
     if (self.hasInitializer) {
       method.visitMethodInsn(
           Opcodes.INVOKESTATIC, self.name, INITIALIZER, "()V", self.isInterface());
     }
     method.visitInsn(Opcodes.ACONST_NULL);
     method.visitLabel(to);
-    writeEnd(method);
+    emitInitializationEnd(method);
     method.visitLabel(failed);
-    frame(method, "java/lang/Throwable");
-    writeEnd(method);
-    method.visitLabel(over);
-    frame(method);
-    end(method);
+    emitFrame(method, "java/lang/Throwable");
+    emitInitializationEnd(method);
+    method.visitLabel(done);
+    emitFrame(method);
+    finishMethod(method);
   }
 
   /**
    * Emits the end of initialization. Expects the initializer's exception, or null, on the stack.
    */
-  private void writeEnd(MethodVisitor method) {
+  private void emitInitializationEnd(MethodVisitor method) {
     pushHelper(method, self);
     method.visitInsn(Opcodes.SWAP);
-    Rewriter.call(method, "end");
+    Rewriter.emitHookCall(method, "end");
     method.visitInsn(Opcodes.RETURN);
   }
 }

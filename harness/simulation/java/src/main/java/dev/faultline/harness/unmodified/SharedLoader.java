@@ -1,6 +1,6 @@
 package dev.faultline.harness.unmodified;
 
-import dev.faultline.harness.system.DrivenSystem;
+import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.etcd.EtcdDriver;
@@ -34,31 +34,31 @@ import org.objectweb.asm.ClassReader;
 final class SharedLoader extends URLClassLoader {
 
   /** The cache key: processes with equal keys share their classes. */
-  private record Started(List<String> classPath, List<String> assertions) {}
+  private record CacheKey(List<String> classPath, List<String> assertions) {}
 
-  private static final Map<Started, SharedLoader> ALL = new ConcurrentHashMap<>();
+  private static final Map<CacheKey, SharedLoader> LOADERS = new ConcurrentHashMap<>();
 
   /** The suffix in an assertion option that denotes a package and its subpackages. */
-  private static final String PACKAGES = "...";
+  private static final String PACKAGE_SUFFIX = "...";
 
   /** The name of a class loader for a driver. */
-  static final String DRIVER = "driver";
+  static final String DRIVER_LOADER_NAME = "driver";
 
   /**
    * The names of the loaders for the clients of systems defined in a system file. These loaders
    * persist across runs.
    */
-  private static final List<String> OF_DRIVERS = List.of("libraries", DRIVER);
+  private static final List<String> DRIVER_LOADER_NAMES = List.of("libraries", DRIVER_LOADER_NAME);
 
   /**
    * The metadata for other class loaders, such as those of drivers and of a server's plugins. An
    * entry is dropped together with its loader.
    */
-  private static final Map<ClassLoader, Outlines> OTHERS =
+  private static final Map<ClassLoader, MetadataCache> METADATA_BY_LOADER =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   /** The JDK's packages, in which a class path cannot define classes. */
-  private static final Set<String> OF_THE_JDK =
+  private static final Set<String> JDK_PACKAGES =
       ModuleLayer.boot().modules().stream()
           .filter(module ->
               module.getClassLoader() == null
@@ -67,15 +67,15 @@ final class SharedLoader extends URLClassLoader {
           .map(name -> name.replace('.', '/'))
           .collect(Collectors.toCollection(LinkedHashSet::new));
 
-  private final Outlines outlines = new Outlines(this, null);
+  private final MetadataCache metadataCache = new MetadataCache(this, null);
 
   /** The CRC-32 of each defined class file, by internal name. */
-  private final Map<String, Long> sums = new ConcurrentHashMap<>();
+  private final Map<String, Long> checksums = new ConcurrentHashMap<>();
 
-  private SharedLoader(Started by) {
-    super("servers", urls(by.classPath), ClassLoader.getPlatformClassLoader());
+  private SharedLoader(CacheKey key) {
+    super("servers", urls(key.classPath), ClassLoader.getPlatformClassLoader());
     clearAssertionStatus();
-    by.assertions.forEach(this::switchAssertions);
+    key.assertions.forEach(this::applyAssertionOption);
   }
 
   /**
@@ -84,17 +84,17 @@ final class SharedLoader extends URLClassLoader {
    * @param assertions the options of the java command that enable or disable assertions
    */
   static SharedLoader of(List<String> classPath, List<String> assertions) {
-    return ALL.computeIfAbsent(
-        new Started(List.copyOf(classPath), List.copyOf(assertions)), SharedLoader::new);
+    return LOADERS.computeIfAbsent(
+        new CacheKey(List.copyOf(classPath), List.copyOf(assertions)), SharedLoader::new);
   }
 
-  private void switchAssertions(String option) {
+  private void applyAssertionOption(String option) {
     boolean on = option.startsWith("-e");
     String[] parts = option.split(":", 2);
     if (parts.length == 1) {
       setDefaultAssertionStatus(on);
-    } else if (parts[1].endsWith(PACKAGES)) {
-      String name = parts[1].substring(0, parts[1].length() - PACKAGES.length());
+    } else if (parts[1].endsWith(PACKAGE_SUFFIX)) {
+      String name = parts[1].substring(0, parts[1].length() - PACKAGE_SUFFIX.length());
       setPackageAssertionStatus(name.isEmpty() ? null : name, on);
     } else {
       setClassAssertionStatus(parts[1], on);
@@ -118,13 +118,14 @@ final class SharedLoader extends URLClassLoader {
    * the same classes at run time, and they share one definition. A different class with the same
    * name is not supported.
    */
-  @Nullable Class<?> defined(byte[] bytes) {
+  @Nullable Class<?> findDefined(byte[] bytes) {
     CRC32 sum = new CRC32();
     sum.update(bytes);
     String name = new ClassReader(bytes).getClassName();
-    Long known = sums.putIfAbsent(name, sum.getValue());
+    Long known = checksums.putIfAbsent(name, sum.getValue());
     if (known != null && known != sum.getValue()) {
-      Rewriter.lacks("a class " + name.replace('/', '.') + " that differs from another process's");
+      Rewriter.recordUnsupported(
+          "a class " + name.replace('/', '.') + " that differs from another process's");
       return null;
     }
     return known == null ? null : findLoadedClass(name.replace('/', '.'));
@@ -134,46 +135,47 @@ final class SharedLoader extends URLClassLoader {
    * Returns the metadata of the classes visible to {@code loader}, or null if it has no shared
    * classes.
    */
-  static @Nullable Outlines outlines(@Nullable ClassLoader loader) {
+  static @Nullable MetadataCache metadataCache(@Nullable ClassLoader loader) {
     if (loader instanceof SharedLoader shared) {
-      return shared.outlines;
+      return shared.metadataCache;
     }
     if (loader == null || loader.equals(ClassLoader.getSystemClassLoader())) {
       return null;
     }
-    Outlines above = outlines(loader.getParent());
-    boolean isDriver = loader.getName() != null && OF_DRIVERS.contains(loader.getName());
-    return isDriver || above != null
-        ? OTHERS.computeIfAbsent(loader, unused -> new Outlines(loader, above))
+    MetadataCache parentCache = metadataCache(loader.getParent());
+    boolean isDriver = loader.getName() != null && DRIVER_LOADER_NAMES.contains(loader.getName());
+    return isDriver || parentCache != null
+        ? METADATA_BY_LOADER.computeIfAbsent(
+            loader, unused -> new MetadataCache(loader, parentCache))
         : null;
   }
 
   /** Reads and caches the metadata of classes without loading them. */
-  static final class Outlines implements ClassMetadata.Lookup {
+  static final class MetadataCache implements ClassMetadata.Lookup {
 
-    private final Map<String, Optional<ClassMetadata>> known = new ConcurrentHashMap<>();
+    private final Map<String, Optional<ClassMetadata>> byName = new ConcurrentHashMap<>();
     private final WeakReference<ClassLoader> reference;
-    private final @Nullable Outlines above;
+    private final @Nullable MetadataCache parentCache;
 
-    private Outlines(ClassLoader loader, @Nullable Outlines above) {
+    private MetadataCache(ClassLoader loader, @Nullable MetadataCache parentCache) {
       this.reference = new WeakReference<>(loader);
-      this.above = above;
+      this.parentCache = parentCache;
     }
 
     @Override
     public @Nullable ClassMetadata apply(String name) {
       int end = name.lastIndexOf('/');
-      if (name.charAt(0) == '[' || (end > 0 && OF_THE_JDK.contains(name.substring(0, end)))) {
+      if (name.charAt(0) == '[' || (end > 0 && JDK_PACKAGES.contains(name.substring(0, end)))) {
         return null;
       }
-      ClassMetadata inherited = above == null ? null : above.apply(name);
+      ClassMetadata inherited = parentCache == null ? null : parentCache.apply(name);
       if (inherited != null) {
         return inherited;
       }
-      Optional<ClassMetadata> found = known.get(name);
+      Optional<ClassMetadata> found = byName.get(name);
       if (found == null) { // Not computeIfAbsent, because a lookup can recurse.
         found = read(name);
-        known.put(name, found);
+        byName.put(name, found);
       }
       return found.orElse(null);
     }
@@ -182,11 +184,13 @@ final class SharedLoader extends URLClassLoader {
       String file = name + ".class";
       // Still reachable: it is loading a class.
       ClassLoader loader = Objects.requireNonNull(reference.get());
-      if (above == null && loader.getParent().getResource(file) != null) {
+      if (parentCache == null && loader.getParent().getResource(file) != null) {
         return Optional.empty(); // The parent loads it, so it is not shared.
       }
       URL location =
-          loader instanceof URLClassLoader own ? own.findResource(file) : loader.getResource(file);
+          loader instanceof URLClassLoader urlLoader
+              ? urlLoader.findResource(file)
+              : loader.getResource(file);
       if (location == null) {
         return Optional.empty();
       }
@@ -199,10 +203,10 @@ final class SharedLoader extends URLClassLoader {
 
     /** Returns the metadata of a class that is about to be defined from {@code bytes}. */
     ClassMetadata of(String name, byte[] bytes) {
-      Optional<ClassMetadata> found = known.get(name);
+      Optional<ClassMetadata> found = byName.get(name);
       if (found == null || found.isEmpty()) {
         found = Optional.of(new ClassMetadata(bytes, this));
-        known.put(name, found);
+        byName.put(name, found);
       }
       return found.get();
     }
@@ -213,16 +217,16 @@ final class SharedLoader extends URLClassLoader {
    * regular copy shares connections and threads with code outside the simulation, and with earlier
    * runs.
    */
-  static final class OwnClients extends URLClassLoader {
+  static final class IsolatedClientLoader extends URLClassLoader {
 
     /**
      * Package prefixes that are delegated to the regular loader, so that both sides share the types
      * of operations and results.
      */
-    private static final List<String> COMMON =
+    private static final List<String> SHARED_PACKAGES =
         List.of("dev.faultline.", "org.slf4j.", "ch.qos.logback.");
 
-    private static final List<String> OWN =
+    private static final List<String> ISOLATED_PACKAGES =
         List.of(
             "dev.faultline.workloads.etcd.",
             "dev.faultline.workloads.jetcd.",
@@ -230,11 +234,11 @@ final class SharedLoader extends URLClassLoader {
             "dev.faultline.harness.system.etcd.",
             "dev.faultline.harness.simulation.bundled.");
 
-    private static final OwnClients LOADER = new OwnClients();
+    private static final IsolatedClientLoader LOADER = new IsolatedClientLoader();
 
-    private OwnClients() {
+    private IsolatedClientLoader() {
       super(
-          SharedLoader.DRIVER,
+          SharedLoader.DRIVER_LOADER_NAME,
           SharedLoader.urls(
               List.of(System.getProperty("java.class.path").split(File.pathSeparator))),
           ClassLoader.getPlatformClassLoader());
@@ -244,16 +248,16 @@ final class SharedLoader extends URLClassLoader {
      * Returns a version of {@code system} whose clients are isolated from the host. Must be called
      * by the process that uses them.
      */
-    static SystemUnderTest of(SystemUnderTest system) {
+    static SystemUnderTest isolate(SystemUnderTest system) {
       if (system instanceof EtcdServer) {
-        return (SystemUnderTest) own(system.getClass());
+        return (SystemUnderTest) newIsolatedInstance(system.getClass());
       }
-      return system instanceof DrivenSystem driven && driven.driver() instanceof EtcdDriver
-          ? driven.with((SystemDriver) own(EtcdDriver.class))
+      return system instanceof DriverBackedSystem driven && driven.driver() instanceof EtcdDriver
+          ? driven.with((SystemDriver) newIsolatedInstance(EtcdDriver.class))
           : system; // Its driver already has a separate loader.
     }
 
-    private static Object own(Class<?> type) {
+    private static Object newIsolatedInstance(Class<?> type) {
       try {
         return LOADER.loadClass(type.getName()).getConstructor().newInstance();
       } catch (ReflectiveOperationException e) {
@@ -261,14 +265,15 @@ final class SharedLoader extends URLClassLoader {
       }
     }
 
-    private static boolean isCommon(String name) {
-      return COMMON.stream().anyMatch(name::startsWith) && OWN.stream().noneMatch(name::startsWith);
+    private static boolean isShared(String name) {
+      return SHARED_PACKAGES.stream().anyMatch(name::startsWith)
+          && ISOLATED_PACKAGES.stream().noneMatch(name::startsWith);
     }
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-      return isCommon(name)
-          ? Class.forName(name, false, OwnClients.class.getClassLoader())
+      return isShared(name)
+          ? Class.forName(name, false, IsolatedClientLoader.class.getClassLoader())
           : super.findClass(name);
     }
 
@@ -277,7 +282,7 @@ final class SharedLoader extends URLClassLoader {
      */
     @Override
     public @Nullable URL findResource(String name) {
-      return name.endsWith(".class") && isCommon(name.replace('/', '.'))
+      return name.endsWith(".class") && isShared(name.replace('/', '.'))
           ? null
           : super.findResource(name);
     }

@@ -31,15 +31,15 @@ final class SharedMethod extends MethodVisitor {
    * The package of atomics and concurrent collections, through which threads share state without
    * monitors.
    */
-  private static final String CONCURRENT = "java/util/concurrent/";
+  private static final String CONCURRENT_PACKAGE = "java/util/concurrent/";
 
-  private static final List<String> COMPUTING =
+  private static final List<String> MAP_COMPUTE_METHODS =
       List.of("compute", "computeIfAbsent", "computeIfPresent", "merge");
 
   private static final String HOLDS_LOCK = "holdsLock(Ljava/lang/Object;)Z";
 
   /** The descriptor of the bootstrap methods in Links. */
-  private static final String LINK =
+  private static final String BOOTSTRAP_DESCRIPTOR =
       MethodType.methodType(
               CallSite.class,
               MethodHandles.Lookup.class,
@@ -53,7 +53,7 @@ final class SharedMethod extends MethodVisitor {
    * Bootstrap classes whose call sites capture no state of the first process that links them, and
    * so can be shared.
    */
-  private static final List<String> SHARED_LINKS =
+  private static final List<String> STATELESS_BOOTSTRAPS =
       List.of(
           "java/lang/invoke/LambdaMetafactory",
           "java/lang/invoke/StringConcatFactory",
@@ -63,7 +63,7 @@ final class SharedMethod extends MethodVisitor {
 
   private final SharedClass owner;
   private final ClassMetadata self;
-  private final ClassMetadata.Lookup others;
+  private final ClassMetadata.Lookup lookup;
 
   /** The method's monitor variables, or null if it uses no monitors. */
   private final @Nullable MonitorLocals monitors;
@@ -91,10 +91,10 @@ final class SharedMethod extends MethodVisitor {
     super(Opcodes.ASM9, next);
     this.owner = owner;
     this.self = owner.self;
-    this.others = owner.others;
+    this.lookup = owner.lookup;
     this.monitors = monitors;
-    this.isStatic = SharedClass.is(access, Opcodes.ACC_STATIC);
-    this.isSynchronized = SharedClass.is(access, Opcodes.ACC_SYNCHRONIZED);
+    this.isStatic = SharedClass.hasFlag(access, Opcodes.ACC_STATIC);
+    this.isSynchronized = SharedClass.hasFlag(access, Opcodes.ACC_SYNCHRONIZED);
     this.triggersInitialization = triggersInitialization;
     this.isKnownInitialized = isKnownInitialized;
   }
@@ -106,18 +106,18 @@ final class SharedMethod extends MethodVisitor {
       monitors.emitInitialization(mv);
     }
     if (triggersInitialization) {
-      SharedClass.use(mv, self);
+      SharedClass.emitInitializationCheck(mv, self);
     }
     if (isSynchronized) {
       if (isStatic) {
         SharedClass.pushHelper(mv, self);
-        Rewriter.call(mv, "monitorOfClass");
+        Rewriter.emitHookCall(mv, "monitorOfClass");
       } else {
         super.visitVarInsn(Opcodes.ALOAD, 0);
       }
-      Rewriter.call(mv, "whenFree");
+      Rewriter.emitHookCall(mv, "whenFree");
       super.visitInsn(Opcodes.DUP);
-      super.visitVarInsn(Opcodes.ASTORE, Objects.requireNonNull(monitors).ofMethod());
+      super.visitVarInsn(Opcodes.ASTORE, Objects.requireNonNull(monitors).methodMonitorLocal());
       super.visitInsn(Opcodes.MONITORENTER);
       super.visitLabel(locked);
     }
@@ -126,7 +126,7 @@ final class SharedMethod extends MethodVisitor {
   @Override
   public void visitFrame(
       int type, int count, Object[] variables, int depth, Object @Nullable [] stack) {
-    Object[] all = monitors == null ? variables : monitors.frame(count, variables);
+    Object[] all = monitors == null ? variables : monitors.extendFrame(count, variables);
     super.visitFrame(type, monitors == null ? count : all.length, all, depth, stack);
   }
 
@@ -146,12 +146,12 @@ final class SharedMethod extends MethodVisitor {
 
   /** Emits a preemption point. */
   private void emitPreemptionPoint() {
-    Rewriter.call(mv, "step");
+    Rewriter.emitHookCall(mv, "step");
   }
 
   /** Emits the release of a synchronized method's monitor. */
-  private void unlock() {
-    super.visitVarInsn(Opcodes.ALOAD, Objects.requireNonNull(monitors).ofMethod());
+  private void emitUnlock() {
+    super.visitVarInsn(Opcodes.ALOAD, Objects.requireNonNull(monitors).methodMonitorLocal());
     super.visitInsn(Opcodes.MONITOREXIT);
   }
 
@@ -159,13 +159,13 @@ final class SharedMethod extends MethodVisitor {
    * Emits code that replaces the object on the stack with the monitor to enter, if {@code isEnter},
    * or to exit.
    */
-  private void monitor(boolean isEnter) {
-    int monitorLocal = Objects.requireNonNull(monitors).next();
+  private void emitMonitorLookup(boolean isEnter) {
+    int monitorLocal = Objects.requireNonNull(monitors).nextMonitorLocal();
     if (isEnter || monitorLocal < 0) {
-      Rewriter.call(mv, "monitor");
+      Rewriter.emitHookCall(mv, "monitor");
     }
     if (isEnter) {
-      Rewriter.call(mv, "whenFree");
+      Rewriter.emitHookCall(mv, "whenFree");
     }
     if (monitorLocal >= 0) {
       super.visitInsn(isEnter ? Opcodes.DUP : Opcodes.POP);
@@ -176,9 +176,9 @@ final class SharedMethod extends MethodVisitor {
   @Override
   public void visitInsn(int opcode) {
     if (opcode == Opcodes.MONITORENTER || opcode == Opcodes.MONITOREXIT) {
-      monitor(opcode == Opcodes.MONITORENTER);
+      emitMonitorLookup(opcode == Opcodes.MONITORENTER);
     } else if (isSynchronized && opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) {
-      unlock();
+      emitUnlock();
     }
     super.visitInsn(opcode);
   }
@@ -192,7 +192,7 @@ final class SharedMethod extends MethodVisitor {
       if (owner.hasFrames) {
         visitFrame(Opcodes.F_NEW, 0, new Object[0], 1, new Object[] {"java/lang/Throwable"});
       }
-      unlock();
+      emitUnlock();
       super.visitInsn(Opcodes.ATHROW);
     }
     super.visitMaxs(stack, locals);
@@ -202,9 +202,9 @@ final class SharedMethod extends MethodVisitor {
   public void visitTypeInsn(int opcode, String type) {
     super.visitTypeInsn(opcode, type);
     if (opcode == Opcodes.NEW && !type.equals(self.name)) {
-      ClassMetadata made = others.apply(type);
-      if (made != null && made.isInitialized()) {
-        SharedClass.use(mv, made);
+      ClassMetadata instantiated = lookup.apply(type);
+      if (instantiated != null && instantiated.needsInitialization()) {
+        SharedClass.emitInitializationCheck(mv, instantiated);
       }
     }
   }
@@ -213,7 +213,8 @@ final class SharedMethod extends MethodVisitor {
   public void visitMethodInsn(
       int opcode, String owner, String name, String descriptor, boolean isInterface) {
     if (owner.equals("java/lang/Object") && (name + descriptor).equals("wait(JI)V")) {
-      Rewriter.call(mv, "waitOnMonitor"); // The receiver is too deep in the stack to be replaced.
+      Rewriter.emitHookCall(
+          mv, "waitOnMonitor"); // The receiver is too deep in the stack to be replaced.
       return;
     }
     if (isMonitorMethod(name + descriptor)
@@ -223,35 +224,35 @@ final class SharedMethod extends MethodVisitor {
         super.visitInsn(Opcodes.DUP2_X1);
         super.visitInsn(Opcodes.POP2);
       }
-      Rewriter.call(mv, "monitor");
+      Rewriter.emitHookCall(mv, "monitor");
       if (isTimed) {
         super.visitInsn(Opcodes.DUP_X2);
         super.visitInsn(Opcodes.POP);
       }
     }
-    if (owner.startsWith(CONCURRENT)) {
+    if (owner.startsWith(CONCURRENT_PACKAGE)) {
       emitPreemptionPoint();
     }
-    if (opcode != Opcodes.INVOKESPECIAL && computes(owner, name, descriptor)) {
-      Rewriter.call(mv, name);
+    if (opcode != Opcodes.INVOKESPECIAL && isMapComputeMethod(owner, name, descriptor)) {
+      Rewriter.emitHookCall(mv, name);
       return;
     }
-    if (makesReference(owner, name)) {
+    if (createsWeakReference(owner, name)) {
       boolean isLast = descriptor.equals("(Ljava/lang/Object;)V");
       super.visitInsn(isLast ? Opcodes.DUP : Opcodes.DUP2);
       if (!isLast) {
         super.visitInsn(Opcodes.POP); // Drops the reference queue or cleanup action.
       }
-      Rewriter.call(mv, "keep");
+      Rewriter.emitHookCall(mv, "keep");
     }
     boolean isForName = owner.equals("java/lang/Class") && name.equals("forName");
     if (isForName && descriptor.startsWith("(Ljava/lang/String;Z")) {
-      Rewriter.call(mv, name);
+      Rewriter.emitHookCall(mv, name);
       return;
     }
     super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
     if (isForName && descriptor.startsWith("(Ljava/lang/String;)")) {
-      Rewriter.call(mv, "initialized");
+      Rewriter.emitHookCall(mv, "initialized");
     }
   }
 
@@ -262,10 +263,10 @@ final class SharedMethod extends MethodVisitor {
   @Override
   public void visitInvokeDynamicInsn(
       String name, String descriptor, Handle bootstrap, Object... arguments) {
-    boolean isOfTypes =
+    boolean isPlainTypeSwitch =
         bootstrap.getName().equals("typeSwitch")
             && Arrays.stream(arguments).noneMatch(ConstantDynamic.class::isInstance);
-    if (isOfTypes || SHARED_LINKS.contains(bootstrap.getOwner())) {
+    if (isPlainTypeSwitch || STATELESS_BOOTSTRAPS.contains(bootstrap.getOwner())) {
       super.visitInvokeDynamicInsn(name, descriptor, bootstrap, arguments);
     } else {
       link("callSite", name, descriptor, bootstrap, Arrays.stream(arguments));
@@ -290,16 +291,17 @@ final class SharedMethod extends MethodVisitor {
   /** Emits an invokedynamic instruction that is linked separately for each process. */
   private void link(
       String kind, String name, String descriptor, Handle bootstrap, Stream<Object> arguments) {
-    Handle own = new Handle(Opcodes.H_INVOKESTATIC, LINKS, kind, LINK, false);
+    Handle perProcessBootstrap =
+        new Handle(Opcodes.H_INVOKESTATIC, LINKS, kind, BOOTSTRAP_DESCRIPTOR, false);
     Object[] all = Stream.concat(Stream.of(bootstrap), arguments).toArray();
-    super.visitInvokeDynamicInsn(name, descriptor, own, all);
+    super.visitInvokeDynamicInsn(name, descriptor, perProcessBootstrap, all);
   }
 
   /**
    * Returns whether a method receives an object whose garbage collection the program could observe.
    * Soft references are excluded, since they are cleared only when memory is short.
    */
-  private static boolean makesReference(String owner, String name) {
+  private static boolean createsWeakReference(String owner, String name) {
     return switch (owner) {
       case "java/lang/ref/WeakReference", "java/lang/ref/PhantomReference" -> name.equals("<init>");
       case "java/lang/ref/Cleaner" -> name.equals("register");
@@ -311,10 +313,10 @@ final class SharedMethod extends MethodVisitor {
    * Returns whether this is a map method that may hold a lock while it calls the program's
    * remapping function.
    */
-  private static boolean computes(String owner, String name, String descriptor) {
-    return COMPUTING.contains(name)
+  private static boolean isMapComputeMethod(String owner, String name, String descriptor) {
+    return MAP_COMPUTE_METHODS.contains(name)
         && descriptor.endsWith("Function;)Ljava/lang/Object;")
-        && (owner.equals("java/util/Map") || owner.startsWith(CONCURRENT));
+        && (owner.equals("java/util/Map") || owner.startsWith(CONCURRENT_PACKAGE));
   }
 
   private static boolean isMonitorMethod(String method) {
@@ -327,26 +329,25 @@ final class SharedMethod extends MethodVisitor {
   @Override
   public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
     boolean isStatic = opcode == Opcodes.GETSTATIC || opcode == Opcodes.PUTSTATIC;
-    ClassMetadata accessibleSupertype = others.apply(owner);
-    if (accessibleSupertype != null && accessibleSupertype.isVolatile(name + descriptor)) {
+    ClassMetadata ownerMetadata = lookup.apply(owner);
+    if (ownerMetadata != null && ownerMetadata.isVolatile(name + descriptor)) {
       emitPreemptionPoint();
     }
     ClassMetadata declaring =
-        accessibleSupertype == null || !isStatic
-            ? null
-            : accessibleSupertype.declaring(name + descriptor);
-    if (accessibleSupertype == null
+        ownerMetadata == null || !isStatic ? null : ownerMetadata.declaringClass(name + descriptor);
+    if (ownerMetadata == null
         || declaring == null
-        || !declaring.isInitialized()
+        || !declaring.needsInitialization()
         || declaring.constants.contains(name + descriptor)) {
       super.visitFieldInsn(opcode, owner, name, descriptor);
       return;
     }
-    if (declaring.plain.contains(name + descriptor)) {
-      Rewriter.call(mv, "plainStep");
+    if (declaring.plainStaticFields.contains(name + descriptor)) {
+      Rewriter.emitHookCall(mv, "plainStep");
     }
     if (declaring != self || !isKnownInitialized) {
-      SharedClass.use(mv, declaring.isVisibleTo(self) ? declaring : accessibleSupertype);
+      SharedClass.emitInitializationCheck(
+          mv, declaring.isVisibleTo(self) ? declaring : ownerMetadata);
     }
     Type type = Type.getType(descriptor);
     String array = Statics.perProcessFieldName(name, descriptor);
@@ -371,10 +372,10 @@ final class SharedMethod extends MethodVisitor {
    */
   private String accessibleSupertype(String type) {
     String name = type;
-    for (ClassMetadata one = others.apply(name);
-        one != null && !one.isVisibleTo(self);
-        one = others.apply(name)) {
-      name = one.parent == null ? "java/lang/Object" : one.parent;
+    for (ClassMetadata metadata = lookup.apply(name);
+        metadata != null && !metadata.isVisibleTo(self);
+        metadata = lookup.apply(name)) {
+      name = metadata.superName == null ? "java/lang/Object" : metadata.superName;
     }
     return name;
   }

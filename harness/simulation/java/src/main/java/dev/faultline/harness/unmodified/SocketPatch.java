@@ -1,7 +1,7 @@
 package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.unmodified.hooks.Kernel;
-import dev.faultline.harness.unmodified.hooks.Sockets;
+import dev.faultline.harness.unmodified.hooks.SocketHooks;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -27,11 +27,11 @@ import org.objectweb.asm.Type;
 final class SocketPatch {
 
   /**
-   * Maps each native method to its replacement: a method of {@link Kernel}, or of {@link Sockets}
-   * if the calling thread may be outside the simulation.
+   * Maps each native method to its replacement: a method of {@link Kernel}, or of {@link
+   * SocketHooks} if the calling thread may be outside the simulation.
    */
   private static final Map<String, String> NATIVES =
-      Rewriter.table(
+      Rewriter.parseTable(
           """
           sun/nio/ch/Net.isIPv6Available0 isThere
           sun/nio/ch/Net.isReusePortAvailable0 isThere
@@ -126,7 +126,7 @@ final class SocketPatch {
   private static final String DEFAULT_GROUP =
       "sun/nio/ch/LinuxAsynchronousChannelProvider.defaultPort";
 
-  private static final String SOCKETS = Type.getInternalName(Sockets.class);
+  private static final String SOCKETS = Type.getInternalName(SocketHooks.class);
   private static final String KERNEL = Type.getInternalName(Kernel.class);
 
   private final Set<String> found = new LinkedHashSet<>();
@@ -156,14 +156,14 @@ final class SocketPatch {
               String @Nullable [] exceptions) {
             String replacement = NATIVES.get(owner + "." + name);
             if (replacement == null || (access & Opcodes.ACC_NATIVE) == 0) {
-              return new Calls(
+              return new CallRedirector(
                   super.visitMethod(access, name, descriptor, signature, exceptions), changed);
             }
             changed.set(true);
             found.add(owner + "." + name);
-            int written = access & ~Opcodes.ACC_NATIVE;
-            fill(
-                super.visitMethod(written, name, descriptor, signature, exceptions),
+            int newAccess = access & ~Opcodes.ACC_NATIVE;
+            emitBody(
+                super.visitMethod(newAccess, name, descriptor, signature, exceptions),
                 (access & Opcodes.ACC_STATIC) == 0 ? 1 : 0,
                 name,
                 descriptor,
@@ -181,49 +181,54 @@ final class SocketPatch {
    * Generates a body for a native method that passes its arguments to the method named {@code
    * replacement}.
    *
-   * @param first the local variable index of the first parameter
+   * @param firstParameterSlot the local variable index of the first parameter
    */
-  private static void fill(
-      MethodVisitor method, int first, String name, String descriptor, String replacement) {
-    Type[] given = Type.getArgumentTypes(descriptor);
-    Method called =
-        Stream.of(Kernel.class, Sockets.class)
+  private static void emitBody(
+      MethodVisitor method,
+      int firstParameterSlot,
+      String name,
+      String descriptor,
+      String replacement) {
+    Type[] nativeTypes = Type.getArgumentTypes(descriptor);
+    Method target =
+        Stream.of(Kernel.class, SocketHooks.class)
             .flatMap(type -> Arrays.stream(type.getMethods()))
-            .filter(each -> each.getName().equals(replacement) && takes(each, given))
+            .filter(each -> each.getName().equals(replacement) && accepts(each, nativeTypes))
             .findFirst()
             .orElseThrow(() -> new IllegalStateException(name + descriptor));
-    boolean isStatic = Modifier.isStatic(called.getModifiers());
+    boolean isStatic = Modifier.isStatic(target.getModifiers());
     method.visitCode();
     if (!isStatic) {
       method.visitMethodInsn(
           Opcodes.INVOKESTATIC, SOCKETS, "kernel", "()L" + KERNEL + ";", /* isInterface= */ false);
     }
-    int variable = first;
-    Type[] taken = Type.getArgumentTypes(called);
-    for (int i = 0; i < taken.length; i++) {
-      if (isName(called, i)) {
+    int variable = firstParameterSlot;
+    Type[] parameterTypes = Type.getArgumentTypes(target);
+    for (int i = 0; i < parameterTypes.length; i++) {
+      if (isMethodNameParameter(target, i)) {
         method.visitLdcInsn(name);
       } else {
-        method.visitVarInsn(taken[i].getOpcode(Opcodes.ILOAD), variable);
-        variable += taken[i].getSize();
+        method.visitVarInsn(parameterTypes[i].getOpcode(Opcodes.ILOAD), variable);
+        variable += parameterTypes[i].getSize();
       }
     }
     method.visitMethodInsn(
         isStatic ? Opcodes.INVOKESTATIC : Opcodes.INVOKEINTERFACE,
         isStatic ? SOCKETS : KERNEL,
         replacement,
-        Type.getMethodDescriptor(called),
+        Type.getMethodDescriptor(target),
         !isStatic);
     method.visitInsn(Type.getReturnType(descriptor).getOpcode(Opcodes.IRETURN));
     method.visitMaxs(0, 0);
     method.visitEnd();
   }
 
-  /** Returns whether the parameter types of {@code method} are a prefix of {@code given}. */
-  private static boolean takes(Method method, Type[] given) {
-    Type[] taken = Type.getArgumentTypes(method);
-    for (int i = 0; i < taken.length; i++) {
-      if (!isName(method, i) && (i >= given.length || !taken[i].equals(given[i]))) {
+  /** Returns whether the parameter types of {@code method} are a prefix of {@code nativeTypes}. */
+  private static boolean accepts(Method method, Type[] nativeTypes) {
+    Type[] parameterTypes = Type.getArgumentTypes(method);
+    for (int i = 0; i < parameterTypes.length; i++) {
+      if (!isMethodNameParameter(method, i)
+          && (i >= nativeTypes.length || !parameterTypes[i].equals(nativeTypes[i]))) {
         return false;
       }
     }
@@ -233,7 +238,7 @@ final class SocketPatch {
   /**
    * Returns whether this is a trailing String parameter, which receives the native method's name.
    */
-  private static boolean isName(Method method, int parameter) {
+  private static boolean isMethodNameParameter(Method method, int parameter) {
     return parameter == method.getParameterCount() - 1
         && method.getParameterTypes()[parameter].equals(String.class);
   }
@@ -242,11 +247,11 @@ final class SocketPatch {
    * Redirects uses of Thread.isVirtual, the poller and the default channel group, so that the JDK
    * treats a simulated thread as the kind of thread that the program created.
    */
-  private static final class Calls extends MethodVisitor {
+  private static final class CallRedirector extends MethodVisitor {
 
     private final AtomicBoolean changed;
 
-    Calls(MethodVisitor next, AtomicBoolean changed) {
+    CallRedirector(MethodVisitor next, AtomicBoolean changed) {
       super(Opcodes.ASM9, next);
       this.changed = changed;
     }

@@ -179,7 +179,7 @@ record ThreadSnapshot(
       case WAITING -> WAITING_INDEFINITELY;
       case TIMED_WAITING -> WAITING_WITH_TIMEOUT;
       case NEW, RUNNABLE, TERMINATED ->
-          JavaWorld.current().isInSystemCall(thread) ? RUNNABLE | IN_NATIVE : RUNNABLE;
+          JavaThreadScheduler.current().isInSystemCall(thread) ? RUNNABLE | IN_NATIVE : RUNNABLE;
     };
   }
 }

@@ -14,76 +14,79 @@ import java.util.random.RandomGenerator;
  */
 final class ThreadStalls {
 
-  private static final long SHORTEST_NANOS = Duration.ofMillis(1).toNanos();
+  private static final long MIN_STALL_NANOS = Duration.ofMillis(1).toNanos();
 
   /** The upper bound of a stall, which is below the client timeouts of a second or more. */
-  private static final long LONGEST_NANOS = Duration.ofMillis(500).toNanos();
+  private static final long MAX_STALL_NANOS = Duration.ofMillis(500).toNanos();
 
   /** The lower bound of the mean interval between stalls. */
-  private static final long OFTEN_NANOS = Duration.ofMillis(30).toNanos();
+  private static final long MIN_MEAN_INTERVAL_NANOS = Duration.ofMillis(30).toNanos();
 
-  private static final long SELDOM_NANOS = Duration.ofMillis(500).toNanos();
+  private static final long MAX_MEAN_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
 
   /** Once a stall is due, it begins at a random step within roughly this much time. */
-  private static final long SOON_NANOS = Duration.ofMillis(20).toNanos();
+  private static final long START_WINDOW_NANOS = Duration.ofMillis(20).toNanos();
 
   private final RandomGenerator random;
-  private final long longestNanos;
-  private final long betweenNanos;
-  private boolean areThere;
-  private long startedNanos;
-  private long nextNanos;
+  private final long maxStallNanos;
+  private final long meanIntervalNanos;
+  private boolean isEnabled;
+  private long lastStallStartNanos;
+  private long nextStallDueNanos;
 
   /** The number of steps that servers have executed since the last stall began. */
   private long steps;
 
   /** The step count at which the next stall begins, or 0 if none is due yet. */
-  private long due;
+  private long stallAtStep;
 
   /** The step budget of the running thread. */
-  private int given;
+  private int stepBudget;
 
   ThreadStalls(RandomGenerator random) {
     this.random = random;
-    this.longestNanos = between(10 * SHORTEST_NANOS, LONGEST_NANOS);
-    this.betweenNanos = between(OFTEN_NANOS, SELDOM_NANOS);
+    this.maxStallNanos = logUniform(10 * MIN_STALL_NANOS, MAX_STALL_NANOS);
+    this.meanIntervalNanos = logUniform(MIN_MEAN_INTERVAL_NANOS, MAX_MEAN_INTERVAL_NANOS);
   }
 
   /** Returns a random number from a log-uniform distribution between the bounds. */
-  private long between(long least, long most) {
-    return (long) (least * Math.pow((double) most / least, random.nextDouble()));
+  private long logUniform(long min, long max) {
+    return (long) (min * Math.pow((double) max / min, random.nextDouble()));
   }
 
   /** Enables or disables stalls. */
-  void setEnabled(boolean present) {
-    areThere = present;
+  void setEnabled(boolean enabled) {
+    isEnabled = enabled;
   }
 
   /**
-   * Begins a time slice, and returns its step budget: {@code most}, or less if a stall is due
+   * Begins a time slice, and returns its step budget: {@code maxSteps}, or less if a stall is due
    * sooner.
    */
-  int begin(int most, long nowNanos) {
-    if (!areThere) {
-      return most;
+  int beginSlice(int maxSteps, long nowNanos) {
+    if (!isEnabled) {
+      return maxSteps;
     }
-    if (due == 0 && nowNanos >= nextNanos) {
-      double share = (double) SOON_NANOS / Math.max(SOON_NANOS, nowNanos - startedNanos);
-      due = steps + 1 + random.nextLong(1 + (long) (steps * share));
+    if (stallAtStep == 0 && nowNanos >= nextStallDueNanos) {
+      double share =
+          (double) START_WINDOW_NANOS
+              / Math.max(START_WINDOW_NANOS, nowNanos - lastStallStartNanos);
+      stallAtStep = steps + 1 + random.nextLong(1 + (long) (steps * share));
     }
-    given = due == 0 ? most : (int) Math.min(most, due - steps);
-    return given;
+    stepBudget = stallAtStep == 0 ? maxSteps : (int) Math.min(maxSteps, stallAtStep - steps);
+    return stepBudget;
   }
 
   /**
-   * Ends a time slice in which {@code left} steps of the budget from {@link #begin} were not used.
+   * Ends a time slice in which {@code unusedSteps} steps of the budget from {@link #beginSlice}
+   * were not used.
    */
-  void end(int left) {
-    steps += given - Math.clamp(left, 0, given);
-    given = 0;
-    if (due > 0) {
+  void endSlice(int unusedSteps) {
+    steps += stepBudget - Math.clamp(unusedSteps, 0, stepBudget);
+    stepBudget = 0;
+    if (stallAtStep > 0) {
       // The thread could not yield at the step at which the stall was due.
-      steps = Math.min(steps, due - 1);
+      steps = Math.min(steps, stallAtStep - 1);
     }
   }
 
@@ -91,15 +94,15 @@ final class ThreadStalls {
    * Returns the duration of the stall for a thread that has used up its step budget, or 0 if it
    * should merely yield to other runnable threads.
    */
-  long nanos(long nowNanos) {
-    if (due == 0 || steps + given < due) {
+  long takeStallNanos(long nowNanos) {
+    if (stallAtStep == 0 || steps + stepBudget < stallAtStep) {
       return 0;
     }
-    given = 0;
+    stepBudget = 0;
     steps = 0;
-    due = 0;
-    startedNanos = nowNanos;
-    nextNanos = nowNanos + random.nextLong(2 * betweenNanos);
-    return between(SHORTEST_NANOS, longestNanos);
+    stallAtStep = 0;
+    lastStallStartNanos = nowNanos;
+    nextStallDueNanos = nowNanos + random.nextLong(2 * meanIntervalNanos);
+    return logUniform(MIN_STALL_NANOS, maxStallNanos);
   }
 }

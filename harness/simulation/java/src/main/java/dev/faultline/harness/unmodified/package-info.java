@@ -4,9 +4,9 @@
  *
  * <p>Start with {@link dev.faultline.harness.unmodified.PatchedJvmLauncher}, which builds the
  * command for the patched JVM, {@link dev.faultline.harness.unmodified.JavaSimulator}, and {@link
- * dev.faultline.harness.unmodified.JavaWorld}, which schedules the threads. {@code IsolationIT}
- * tests that nothing escapes the simulation, and {@code SimulatedGalleryIT} that a seed always
- * produces the same history.
+ * dev.faultline.harness.unmodified.JavaThreadScheduler}, which schedules the threads. {@code
+ * IsolationIT} tests that nothing escapes the simulation, and {@code SimulatedGalleryIT} that a
+ * seed always produces the same history.
  *
  * <p>The simulator controls each source of nondeterminism in a separate place: time, threads and
  * randomness in {@code JavaPatch} and {@code Rewriter}, sockets in {@code SocketPatch}, files in

@@ -74,7 +74,7 @@ class JavaCommandTest {
                 "db.jar",
                 "Main"));
 
-    assertThat(JavaCommand.of(launch).opened())
+    assertThat(JavaCommand.of(launch).openedPackages())
         .containsExactly("java.base/java.nio", "java.base/sun.nio.ch");
   }
 }

@@ -6,10 +6,10 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.system.JavaSystem;
 import dev.faultline.harness.system.NodeAddresses;
@@ -143,8 +143,8 @@ final class SimulatedProgram {
         IntStream.rangeClosed(1, Integer.parseInt(told[4])).mapToObj(i -> "n" + i).toList();
     VirtualScheduler scheduler = new VirtualScheduler();
     AtomicInteger alive = new AtomicInteger(nodes.size());
-    Surroundings around =
-        new Surroundings(
+    SimulationContext around =
+        new SimulationContext(
             scheduler,
             new Seed(Long.parseLong(told[1])),
             List.of(),

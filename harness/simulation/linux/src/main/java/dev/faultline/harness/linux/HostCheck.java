@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks that this host can trace and confine Linux programs, by running one. */
 final class HostCheck {
 
-  private static final String PROCESSOR = "amd64";
+  private static final String SUPPORTED_ARCH = "amd64";
 
   /** The result of the first successful check. A hunt asks before each run. */
   private static @Nullable Confinement confinement;
@@ -33,7 +33,7 @@ final class HostCheck {
    */
   static synchronized Confinement require() throws EnvironmentException {
     String processor = System.getProperty("os.arch");
-    if (!System.getProperty("os.name").equals("Linux") || !processor.equals(PROCESSOR)) {
+    if (!System.getProperty("os.name").equals("Linux") || !processor.equals(SUPPORTED_ARCH)) {
       throw new EnvironmentException(
           "simulating Linux programs requires Linux on x86-64, but this is %s on %s"
               .formatted(System.getProperty("os.name"), processor),
@@ -46,7 +46,7 @@ final class HostCheck {
   }
 
   private static Confinement choose() throws EnvironmentException {
-    IOException namespaces = failure(Confinement.NAMESPACES);
+    IOException namespaces = tryConfinement(Confinement.NAMESPACES);
     if (namespaces == null) {
       return Confinement.NAMESPACES;
     }
@@ -56,7 +56,7 @@ final class HostCheck {
           "Start a container with --cap-add SYS_PTRACE --security-opt seccomp=unconfined."
               + " Outside a container, check that the sysctl kernel.yama.ptrace_scope is 0 or 1.");
     }
-    IOException landlock = failure(Confinement.LANDLOCK);
+    IOException landlock = tryConfinement(Confinement.LANDLOCK);
     if (landlock == null) {
       return Confinement.LANDLOCK;
     }
@@ -71,11 +71,11 @@ final class HostCheck {
   }
 
   /** Runs a program under a confinement. Returns why that failed, or null if it worked. */
-  static @Nullable IOException failure(Confinement tried) {
+  static @Nullable IOException tryConfinement(Confinement candidate) {
     try (TracerThread tracer = new TracerThread(() -> 0)) {
       tracer.run(() -> {
         try {
-          runTrue(tried);
+          runTrue(candidate);
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }
@@ -86,14 +86,14 @@ final class HostCheck {
     }
   }
 
-  private static void runTrue(Confinement tried) throws IOException {
-    Path memory = Path.of("/dev/shm"); // Runs use it too, so /tmp need not be writable.
+  private static void runTrue(Confinement candidate) throws IOException {
+    Path shmDirectory = Path.of("/dev/shm"); // Runs use it too, so /tmp need not be writable.
     Path scratch =
-        Files.isWritable(memory)
-            ? Files.createTempDirectory(memory, "faultline-check")
+        Files.isWritable(shmDirectory)
+            ? Files.createTempDirectory(shmDirectory, "faultline-check")
             : Files.createTempDirectory("faultline-check");
     try (PrivateDirectories directories = new PrivateDirectories(scratch.resolve("private"))) {
-      FileSystemView view = new FileSystemView(tried, directories, List.of(scratch), List.of());
+      FileSystemView view = new FileSystemView(candidate, directories, List.of(scratch), List.of());
       new ProgramLauncher(new CLibrary())
           .start(List.of("/bin/true"), List.of(), scratch.resolve("log"), view, List.of())
           .runToExit();

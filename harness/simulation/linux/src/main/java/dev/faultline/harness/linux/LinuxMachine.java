@@ -9,13 +9,13 @@ import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.LinuxSnapshots;
-import dev.faultline.harness.linux.task.LinuxWorld;
 import dev.faultline.harness.linux.task.SignalInfo;
+import dev.faultline.harness.linux.task.SimulatedKernel;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.simulation.NodeSnapshot;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.sites.CallSites;
@@ -34,25 +34,25 @@ import org.jspecify.annotations.Nullable;
 final class LinuxMachine implements NodeMachine {
 
   /** Supplies the world that all machines share, creating it on first use. */
-  interface Worlds {
-    LinuxWorld world() throws IOException;
+  interface SimulationSupplier {
+    SimulatedKernel simulation() throws IOException;
   }
 
   /** Creates the machine's view of the file system, in which a program's code must be visible. */
-  interface Views {
-    FileSystemView of(ProgramFile program) throws EnvironmentException, IOException;
+  interface ViewFactory {
+    FileSystemView of(ProgramInvocation program) throws EnvironmentException, IOException;
   }
 
   private final Setup setup;
-  private final Surroundings surroundings;
+  private final SimulationContext context;
   private final LoopbackNetwork network;
   private final int slot;
-  private final Views views;
-  private final Worlds worlds;
+  private final ViewFactory viewFactory;
+  private final SimulationSupplier simulationSupplier;
   private final Set<String> knownProbes;
   private final LinuxClock clock;
   private final LinuxDisk disk;
-  private ProgramFile program;
+  private ProgramInvocation program;
   private FileSystemView view;
   private int incarnations;
   private @Nullable LinuxNode node;
@@ -69,40 +69,39 @@ final class LinuxMachine implements NodeMachine {
    */
   LinuxMachine(
       Setup setup,
-      Surroundings surroundings,
+      SimulationContext context,
       LoopbackNetwork network,
       int slot,
       int incarnations,
-      ProgramFile program,
-      Views views,
+      ProgramInvocation program,
+      ViewFactory viewFactory,
       Set<String> knownProbes,
-      Worlds worlds)
+      SimulationSupplier simulationSupplier)
       throws EnvironmentException, IOException {
     this.setup = setup;
-    this.surroundings = surroundings;
+    this.context = context;
     this.network = network;
     this.slot = slot;
     this.incarnations = incarnations;
     this.program = program;
-    this.views = views;
-    this.view = views.of(program);
+    this.viewFactory = viewFactory;
+    this.view = viewFactory.of(program);
     this.knownProbes = knownProbes;
-    this.worlds = worlds;
+    this.simulationSupplier = simulationSupplier;
     this.clock = new LinuxClock(setup.clock());
-    FileMetadata.normalizePermissions(setup.folder());
+    FileMetadata.normalizePermissions(setup.dataDirectory());
     this.disk =
         new LinuxDisk(
-            setup.folder(),
-            surroundings.seed().fork("disk of " + setup.node()).random(),
-            surroundings.settings().calm(),
-            surroundings.breaksDisks()
-                || surroundings.settings().rate(SimulatorFault.POWER_LOSS) > 0,
-            setup.powerFails());
-    disk.trace(setup.node(), surroundings, surroundings.scheduler()::nowNanos);
+            setup.dataDirectory(),
+            context.seed().fork("disk of " + setup.node()).random(),
+            context.faultRates().withDriftOnly(),
+            context.hasDiskFaults() || context.faultRates().rate(SimulatorFault.POWER_LOSS) > 0,
+            setup.triggerPowerFailure());
+    disk.enableTracing(setup.node(), context, context.scheduler()::nowNanos);
   }
 
   @Override
-  public List<String> differences() {
+  public List<String> simulationWarnings() {
     return List.of();
   }
 
@@ -113,7 +112,7 @@ final class LinuxMachine implements NodeMachine {
 
   @Override
   public void start() throws IOException {
-    LinuxWorld world = worlds.world();
+    SimulatedKernel simulation = simulationSupplier.simulation();
     incarnations++;
     int incarnation = incarnations;
     LinuxNode started =
@@ -122,34 +121,31 @@ final class LinuxMachine implements NodeMachine {
             slot,
             incarnation,
             clock,
-            surroundings
-                .seed()
-                .fork("chance of " + setup.node() + ", life " + incarnation)
-                .random(),
-            surroundings
+            context.seed().fork("chance of " + setup.node() + ", life " + incarnation).random(),
+            context
                 .seed()
                 .fork("rdrand of " + setup.node() + ", incarnation " + incarnation)
                 .random(),
             disk,
             view,
-            surroundings.scheduler()::nowNanos,
+            context.scheduler()::nowNanos,
             setup.log(),
-            status -> surroundings.scheduler().post(() -> exited(incarnation, status)));
+            status -> context.scheduler().post(() -> exited(incarnation, status)));
     started.refusals().addKnownProbes(knownProbes);
     started.reportCallsTo(sites);
     node = started;
     missed = null;
     disk.onProgramStart();
     try {
-      world.onTracerThread(() -> {
+      simulation.onTracerThread(() -> {
         try {
-          world
+          simulation
               .lifecycle()
               .start(
                   started,
                   program.command(),
                   program.environment(view.directories().home()),
-                  setup.folder());
+                  setup.dataDirectory());
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }
@@ -165,7 +161,7 @@ final class LinuxMachine implements NodeMachine {
   private void exited(int incarnation, int status) {
     if (node != null && incarnation == incarnations) {
       int signal = status & 0x7f;
-      setup.exited().accept(signal == 0 ? status >> Byte.SIZE & 0xff : 128 + signal);
+      setup.onExit().accept(signal == 0 ? status >> Byte.SIZE & 0xff : 128 + signal);
     }
   }
 
@@ -174,12 +170,12 @@ final class LinuxMachine implements NodeMachine {
     LinuxNode last = node;
     if (last != null) {
       node = null;
-      LinuxWorld world = worlds.world();
-      world.onTracerThread(() -> world.lifecycle().killAll(last));
+      SimulatedKernel simulation = simulationSupplier.simulation();
+      simulation.onTracerThread(() -> simulation.lifecycle().killAll(last));
       onProgramExit();
-      missed = last.refusals().possibleCause();
+      missed = last.refusals().possibleExitCause();
       last.nondeterminism()
-          .forEach(why -> surroundings.events().mayNotReproduce(setup.node() + ": " + why));
+          .forEach(reason -> context.events().mayNotReproduce(setup.node() + ": " + reason));
       knownProbes.addAll(last.refusals().survivedProbes());
     }
   }
@@ -188,11 +184,11 @@ final class LinuxMachine implements NodeMachine {
   public void terminate() throws IOException {
     LinuxNode running = node;
     if (running != null) {
-      LinuxWorld world = worlds.world();
-      world.onTracerThread(() -> {
+      SimulatedKernel simulation = simulationSupplier.simulation();
+      simulation.onTracerThread(() -> {
         for (LinuxProcess each : List.copyOf(running.processes())) {
           if (!each.hasExited()) {
-            world.lifecycle().signals().send(each, SignalInfo.toProcess(Signal.SIGTERM, 0));
+            simulation.lifecycle().signals().send(each, SignalInfo.toProcess(Signal.SIGTERM, 0));
           }
         }
       });
@@ -201,12 +197,12 @@ final class LinuxMachine implements NodeMachine {
 
   @Override
   public void install(Launch launch) throws EnvironmentException, IOException {
-    program = ProgramFile.of(launch);
-    view = views.of(program);
+    program = ProgramInvocation.of(launch);
+    view = viewFactory.of(program);
   }
 
   @Override
-  public void forgetUnsyncedWrites() throws IOException {
+  public void makeWritesDurable() throws IOException {
     disk.model().forgetAll();
   }
 
@@ -233,7 +229,9 @@ final class LinuxMachine implements NodeMachine {
 
   @Override
   public NodeSnapshot snapshot(Path directory) throws IOException {
-    return node == null ? NodeSnapshot.EMPTY : LinuxSnapshots.take(worlds.world(), node, directory);
+    return node == null
+        ? NodeSnapshot.EMPTY
+        : LinuxSnapshots.take(simulationSupplier.simulation(), node, directory);
   }
 
   @Override
@@ -247,7 +245,7 @@ final class LinuxMachine implements NodeMachine {
   public void resume() {
     if (node != null) {
       try {
-        worlds.world().resume(node);
+        simulationSupplier.simulation().resume(node);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -257,7 +255,7 @@ final class LinuxMachine implements NodeMachine {
   @Override
   public void setFaultRates(SimulatorFaultRates settings) {
     try {
-      disk.applySettings(settings);
+      disk.setFaultRates(settings);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -281,12 +279,12 @@ final class LinuxMachine implements NodeMachine {
   }
 
   @Override
-  public boolean hasDiskRefused() {
+  public boolean hasDiskFailed() {
     return disk.hasReturnedError();
   }
 
   @Override
-  public @Nullable String missed() {
+  public @Nullable String unsupportedFeature() {
     return missed;
   }
 }

@@ -4,9 +4,9 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.PrivateDirectories;
 import dev.faultline.harness.linux.syscalls.Syscalls;
-import dev.faultline.harness.linux.task.LinuxWorld;
+import dev.faultline.harness.linux.task.SimulatedKernel;
 import dev.faultline.harness.linux.trace.SharedPage;
-import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.programs.NodePrograms;
@@ -31,33 +31,33 @@ public final class LinuxPrograms implements NodePrograms {
 
   @Override
   public void check(Launch launch) throws EnvironmentException {
-    ProgramFile.of(launch);
-    checkMachine();
+    ProgramInvocation.of(launch);
+    checkHost();
   }
 
   @Override
-  public void checkMachine() throws EnvironmentException {
+  public void checkHost() throws EnvironmentException {
     HostCheck.require();
   }
 
   @Override
-  public Machines begin(Surroundings surroundings, LoopbackNetwork network) {
-    return new LinuxMachines(surroundings, network);
+  public Machines begin(SimulationContext context, LoopbackNetwork network) {
+    return new LinuxMachines(context, network);
   }
 
-  /** The machines of one cluster, which share a {@link LinuxWorld}. */
+  /** The machines of one cluster, which share a {@link SimulatedKernel}. */
   private static final class LinuxMachines implements Machines {
 
-    private final Surroundings surroundings;
+    private final SimulationContext context;
     private final LoopbackNetwork network;
-    private @Nullable LinuxWorld world;
+    private @Nullable SimulatedKernel simulation;
     private final List<LinuxMachine> machines = new ArrayList<>();
     private final Map<String, PrivateDirectories> directories = new LinkedHashMap<>();
     private final Map<String, Set<String>> knownProbes = new LinkedHashMap<>();
     private final List<String> names = new ArrayList<>();
 
-    LinuxMachines(Surroundings surroundings, LoopbackNetwork network) {
-      this.surroundings = surroundings;
+    LinuxMachines(SimulationContext context, LoopbackNetwork network) {
+      this.context = context;
       this.network = network;
     }
 
@@ -80,40 +80,45 @@ public final class LinuxPrograms implements NodePrograms {
     }
 
     private void createDirectories(NodeMachine.Setup setup) throws IOException {
-      Path root = setup.folder().resolveSibling(setup.node() + ".private");
+      Path root = setup.dataDirectory().resolveSibling(setup.node() + ".private");
       directories.put(setup.node(), new PrivateDirectories(root));
     }
 
-    private FileSystemView view(NodeMachine.Setup setup, ProgramFile program)
+    private FileSystemView view(NodeMachine.Setup setup, ProgramInvocation program)
         throws EnvironmentException, IOException {
-      List<Path> inputs = new ArrayList<>(surroundings.inputs());
-      inputs.addAll(program.code());
+      List<Path> inputs = new ArrayList<>(context.inputDirectories());
+      inputs.addAll(program.codePaths());
       inputs.add(setup.log().resolveSibling(""));
-      PrivateDirectories own = Objects.requireNonNull(directories.get(setup.node()));
-      for (Path input : surroundings.inputs()) {
-        if (own.mounts().containsKey(input.toRealPath())) { // A system file directly in /tmp.
+      PrivateDirectories nodeDirectories = Objects.requireNonNull(directories.get(setup.node()));
+      for (Path input : context.inputDirectories()) {
+        if (nodeDirectories
+            .mounts()
+            .containsKey(input.toRealPath())) { // A system file directly in /tmp.
           inputs.addAll(program.namedFiles());
         }
       }
       return new FileSystemView(
-          HostCheck.require(), own, List.of(setup.folder(), setup.output()), inputs);
+          HostCheck.require(),
+          nodeDirectories,
+          List.of(setup.dataDirectory(), setup.output()),
+          inputs);
     }
 
     private NodeMachine machine(NodeMachine.Setup setup, int slot, int incarnations)
         throws EnvironmentException, IOException {
-      ProgramFile program = ProgramFile.of(setup.launch());
-      Path parent = setup.folder().resolveSibling("");
+      ProgramInvocation program = ProgramInvocation.of(setup.launch());
+      Path parent = setup.dataDirectory().resolveSibling("");
       LinuxMachine created =
           new LinuxMachine(
               setup,
-              surroundings,
+              context,
               network,
               slot,
               incarnations,
               program,
               installed -> view(setup, installed),
               knownProbes.computeIfAbsent(setup.node(), _ -> new LinkedHashSet<>()),
-              () -> world(parent));
+              () -> simulation(parent));
       machines.add(created);
       return created;
     }
@@ -121,19 +126,19 @@ public final class LinuxPrograms implements NodePrograms {
     /**
      * Returns the world. It is created when the first program starts, because it starts threads.
      */
-    private LinuxWorld world(Path folder) throws IOException {
-      LinuxWorld present = world;
-      if (present == null) {
-        present =
-            Syscalls.createWorld(
-                surroundings.scheduler(),
+    private SimulatedKernel simulation(Path folder) throws IOException {
+      SimulatedKernel current = simulation;
+      if (current == null) {
+        current =
+            Syscalls.createKernel(
+                context.scheduler(),
                 network,
-                surroundings.randomStream("programs"),
-                surroundings.watch(),
+                context.randomStream("programs"),
+                context.watch(),
                 folder);
-        world = present;
+        simulation = current;
       }
-      return present;
+      return current;
     }
 
     @Override
@@ -145,8 +150,8 @@ public final class LinuxPrograms implements NodePrograms {
         for (PrivateDirectories each : directories.values()) {
           each.close();
         }
-        if (world != null) {
-          world.close();
+        if (simulation != null) {
+          simulation.close();
         }
       } catch (IOException e) {
         throw new UncheckedIOException(e);

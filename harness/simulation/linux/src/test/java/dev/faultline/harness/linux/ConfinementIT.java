@@ -66,7 +66,7 @@ class ConfinementIT {
   }
 
   private static void assumeAvailable(Confinement confinement) {
-    IOException failure = HostCheck.failure(confinement);
+    IOException failure = HostCheck.tryConfinement(confinement);
     assumeTrue(failure == null, () -> confinement + " is not available here: " + failure);
   }
 
@@ -258,7 +258,7 @@ class ConfinementIT {
       String[] leavesFiles = {"sh", "-c", arguments[2], "sh", arguments[3]};
       String[] owners = {"stat", "-c", "%u %g", "/etc", "."};
       for (Confinement confinement : Confinement.values()) {
-        if (HostCheck.failure(confinement) == null) {
+        if (HostCheck.tryConfinement(confinement) == null) {
           Path data = Files.createDirectory(root.resolve(confinement.name()));
           var options = new OneProgram.Options(confinement, List.of(root), false);
           for (String[] command : List.of(confined, leavesFiles, leavesFiles, owners)) {

@@ -68,7 +68,7 @@ class DiskIT {
 
   @Test
   void aPowerLossKeepsExactlyWhatWasSynced() throws Exception {
-    simulate(ConformanceIT.compile(programs, "power"), true, DiskState.GOOD);
+    simulate(ConformanceIT.compile(programs, "power"), true, DiskState.HEALTHY);
 
     assertThat(pages("msync")).containsExactly("old", "old", "new", "old");
     assertThat(pages("async")).containsExactly("old");
@@ -125,6 +125,6 @@ class DiskIT {
             .start();
     String expected = new String(real.getInputStream().readAllBytes(), US_ASCII);
 
-    assertThat(simulate(program, false, DiskState.GOOD)).isEqualTo(expected);
+    assertThat(simulate(program, false, DiskState.HEALTHY)).isEqualTo(expected);
   }
 }

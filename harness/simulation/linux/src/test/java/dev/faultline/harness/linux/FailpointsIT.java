@@ -67,7 +67,8 @@ class FailpointsIT {
             },
             event -> {
               events.add(event);
-              if (event instanceof NodeEvent.Called called && called.call().startsWith("exit(")) {
+              if (event instanceof NodeEvent.SyscallReturned called
+                  && called.call().startsWith("exit(")) {
                 sites.disarm("p1");
               }
             },

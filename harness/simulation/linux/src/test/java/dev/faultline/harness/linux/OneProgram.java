@@ -10,7 +10,7 @@ import dev.faultline.harness.linux.fs.PrivateDirectories;
 import dev.faultline.harness.linux.syscalls.Syscalls;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxNode;
-import dev.faultline.harness.linux.task.LinuxWorld;
+import dev.faultline.harness.linux.task.SimulatedKernel;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulatedNetwork;
@@ -76,7 +76,7 @@ record OneProgram(String output, int status, Duration time, @Nullable String pos
         List<Path> inputs,
         boolean losesPower,
         Map<Duration, ClockState> clockFaults) {
-      this(confinement, inputs, losesPower, clockFaults, DiskState.GOOD);
+      this(confinement, inputs, losesPower, clockFaults, DiskState.HEALTHY);
     }
 
     Options(Confinement confinement, List<Path> inputs, boolean losesPower) {
@@ -130,8 +130,8 @@ record OneProgram(String output, int status, Duration time, @Nullable String pos
             folder, chance.fork("disk").random(), SimulatorFaultRates.CALM, true, () -> {});
     disk.setFaults(options.diskFaults);
     try (PrivateDirectories directories = new PrivateDirectories(ours.resolve("private"));
-        LinuxWorld world =
-            Syscalls.createWorld(scheduler, network, chance.fork("turns").random(), watch, ours)) {
+        SimulatedKernel world =
+            Syscalls.createKernel(scheduler, network, chance.fork("turns").random(), watch, ours)) {
       LinuxNode node =
           new LinuxNode(
               "n1",
@@ -173,7 +173,7 @@ record OneProgram(String output, int status, Duration time, @Nullable String pos
           output,
           status[0],
           Duration.ofNanos(scheduler.nowNanos()),
-          node.refusals().possibleCause());
+          node.refusals().possibleExitCause());
     }
   }
 }

@@ -32,7 +32,8 @@ class StacksIT {
         folder,
         started -> node[0] = started,
         event -> {
-          if (event instanceof NodeEvent.Called called && called.call().startsWith(call + "(")) {
+          if (event instanceof NodeEvent.SyscallReturned called
+              && called.call().startsWith(call + "(")) {
             List<StackFrame> stack =
                 Objects.requireNonNull(node[0].thread(Integer.parseInt(called.thread()))).stack();
             if (!stacks.contains(stack)) { // A call that blocks is reported twice.

@@ -33,10 +33,10 @@ class TracerIT {
     }
 
     @Override
-    public void happened(NodeEvent event) {
+    public void onEvent(NodeEvent event) {
       if (event instanceof TraceEvent.FunctionEntered call) {
         entered.add(call.stack().getFirst().function());
-      } else if (event instanceof NodeEvent.Called called) {
+      } else if (event instanceof NodeEvent.SyscallReturned called) {
         systemCalls.add(called);
         if (called.call().startsWith("write(")) {
           stack.get().forEach(frame -> writers.add(frame.function()));

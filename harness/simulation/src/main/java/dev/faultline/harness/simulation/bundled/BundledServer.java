@@ -9,7 +9,7 @@ import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.TlsFiles;
-import dev.faultline.harness.system.etcd.EtcdCalls;
+import dev.faultline.harness.system.etcd.EtcdAdminTransport;
 import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.harness.system.etcd.EtcdStatusProbe;
 import dev.faultline.raft.etcd.EtcdService;
@@ -48,16 +48,16 @@ abstract class BundledServer extends EtcdServer {
    */
   public static final String NODE_FLAGS = "FAULTLINE_NODE_FLAGS";
 
-  private static final Pattern FLAGS = Pattern.compile("\\s+(?=--?\\w)");
+  private static final Pattern FLAG_SEPARATOR = Pattern.compile("\\s+(?=--?\\w)");
 
   /**
    * Matches flags that refer to this build's classes or their AOT cache, and so do not apply to
    * another version.
    */
-  private static final Pattern OWN_CLASSES = Pattern.compile("-XX:AOT|--class-path=");
+  private static final Pattern BUILD_SPECIFIC_FLAGS = Pattern.compile("-XX:AOT|--class-path=");
 
   /** Allows adding members while other members are down. */
-  static final String ANY_TIME = "--strict-reconfig-check=false";
+  static final String NO_STRICT_RECONFIG_CHECK = "--strict-reconfig-check=false";
 
   /** Lets the harness skew a node's clock. */
   private static final String SETTABLE_CLOCK = "--settable-clock";
@@ -141,7 +141,7 @@ abstract class BundledServer extends EtcdServer {
 
   @Override
   public Launch process(NodeAddresses node, SystemOptions options) throws EnvironmentException {
-    Optional<String> release =
+    Optional<String> otherVersionJars =
         options.program().isPresent()
             ? Optional.of(jarsOf(Path.of(options.program().get()).toAbsolutePath()))
             : Optional.empty();
@@ -150,20 +150,21 @@ abstract class BundledServer extends EtcdServer {
     command.addAll(JVM_FLAGS);
     command.addAll(UNSAFE_FLAGS);
     command.add("-cp");
-    command.add(release.orElseGet(() -> classPath(options)));
-    String more = System.getenv(NODE_FLAGS);
-    if (more != null) {
-      FLAGS
-          .splitAsStream(more.strip())
+    command.add(otherVersionJars.orElseGet(() -> classPath(options)));
+    String extraFlags = System.getenv(NODE_FLAGS);
+    if (extraFlags != null) {
+      FLAG_SEPARATOR
+          .splitAsStream(extraFlags.strip())
           .filter(flag -> !flag.isEmpty())
           .filter(flag ->
-              (release.isEmpty() && !options.elsewhere()) || !OWN_CLASSES.matcher(flag).lookingAt())
+              (otherVersionJars.isEmpty() && !options.elsewhere())
+                  || !BUILD_SPECIFIC_FLAGS.matcher(flag).lookingAt())
           .forEach(command::add);
     }
     command.add(Main.class.getName());
-    if (release.isEmpty()) { // Earlier versions do not support these flags.
+    if (otherVersionJars.isEmpty()) { // Earlier versions do not support these flags.
       command.add(SETTABLE_CLOCK);
-      command.add(ANY_TIME);
+      command.add(NO_STRICT_RECONFIG_CHECK);
     }
     command.addAll(arguments(node, options));
     command.add(EXIT_WITH_STDIN);
@@ -175,26 +176,26 @@ abstract class BundledServer extends EtcdServer {
    * server needs.
    */
   private static String classPath(SystemOptions options) {
-    String ours = System.getProperty("java.class.path");
-    try (InputStream listed = Main.class.getResourceAsStream("libraries")) {
-      if (!options.elsewhere() || listed == null) {
-        return ours;
+    String currentClassPath = System.getProperty("java.class.path");
+    try (InputStream libraryList = Main.class.getResourceAsStream("libraries")) {
+      if (!options.elsewhere() || libraryList == null) {
+        return currentClassPath;
       }
       List<String> needed =
           Splitter.on(':')
-              .splitToStream(new String(listed.readAllBytes(), StandardCharsets.UTF_8).strip())
+              .splitToStream(new String(libraryList.readAllBytes(), StandardCharsets.UTF_8).strip())
               .map(jar -> String.valueOf(Path.of(jar).getFileName()))
               .toList();
       Path server = Path.of(Main.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      List<String> brought = new ArrayList<>();
-      for (String entry : Splitter.on(File.pathSeparatorChar).split(ours)) {
+      List<String> entries = new ArrayList<>();
+      for (String entry : Splitter.on(File.pathSeparatorChar).split(currentClassPath)) {
         Path file = Path.of(entry).toAbsolutePath();
         if (needed.contains(String.valueOf(file.getFileName()))
             || (Files.exists(file) && Files.isSameFile(file, server))) {
-          brought.add(entry);
+          entries.add(entry);
         }
       }
-      return String.join(File.pathSeparator, brought);
+      return String.join(File.pathSeparator, entries);
     } catch (IOException | URISyntaxException e) {
       throw new IllegalStateException("cannot locate the files of the bundled server", e);
     }
@@ -232,46 +233,48 @@ abstract class BundledServer extends EtcdServer {
 
   private List<String> arguments(NodeAddresses node, SystemOptions options) {
     List<String> argv = new ArrayList<>();
-    option(argv, "--name", node.node());
-    option(argv, "--data-dir", node.dataDirectory());
-    option(argv, "--listen-client", NodeAddresses.text(node.client()));
-    option(argv, "--listen-peer", NodeAddresses.text(node.peer()));
-    option(argv, "--listen-metrics", NodeAddresses.text(node.metrics()));
-    option(argv, "--initial-cluster", initialCluster(node.peers()));
+    addOption(argv, "--name", node.node());
+    addOption(argv, "--data-dir", node.dataDirectory());
+    addOption(argv, "--listen-client", NodeAddresses.text(node.client()));
+    addOption(argv, "--listen-peer", NodeAddresses.text(node.peer()));
+    addOption(argv, "--listen-metrics", NodeAddresses.text(node.metrics()));
+    addOption(argv, "--initial-cluster", initialCluster(node.peers()));
     if (!node.joins().isEmpty()) {
-      option(argv, "--initial-cluster-state", "existing");
+      addOption(argv, "--initial-cluster-state", "existing");
     }
-    option(
+    addOption(
         argv,
         "--client-addresses",
         node.node() + "=" + NodeAddresses.text(node.advertisedClient()));
     if (protocol != ServerProtocol.RAFT) { // Earlier versions have only Raft, and lack this option.
-      option(argv, "--protocol", protocol.toString());
+      addOption(argv, "--protocol", protocol.toString());
     }
-    option(argv, "--heartbeat-interval", Long.toString(options.heartbeat().toMillis()));
-    option(argv, "--election-timeout", Long.toString(options.electionTimeout().toMillis()));
-    options.deviation().ifPresent(deviation -> option(argv, "--deviation", deviation));
+    addOption(argv, "--heartbeat-interval", Long.toString(options.heartbeat().toMillis()));
+    addOption(argv, "--election-timeout", Long.toString(options.electionTimeout().toMillis()));
+    options.deviation().ifPresent(deviation -> addOption(argv, "--deviation", deviation));
     node.tls().ifPresent(files -> argv.addAll(tlsArguments(files)));
     argv.addAll(options.arguments());
     return argv;
   }
 
-  private static void option(List<String> argv, String name, String value) {
+  private static void addOption(List<String> argv, String name, String value) {
     argv.add(name);
     argv.add(value);
   }
 
   @Override
-  public StatusProbe statusProbe(EtcdCalls calls) {
-    return new EtcdStatusProbe(calls, BundledServer::ownVersion);
+  public StatusProbe statusProbe(EtcdAdminTransport calls) {
+    return new EtcdStatusProbe(calls, BundledServer::serverVersion);
   }
 
   /**
    * Extracts the server's own version from a string that also contains the version of the etcd API.
    */
-  private static String ownVersion(String both) {
-    int mark = both.indexOf(EtcdService.BUILD_METADATA_PREFIX);
-    return mark < 0 ? both : both.substring(mark + EtcdService.BUILD_METADATA_PREFIX.length());
+  private static String serverVersion(String fullVersion) {
+    int prefixIndex = fullVersion.indexOf(EtcdService.BUILD_METADATA_PREFIX);
+    return prefixIndex < 0
+        ? fullVersion
+        : fullVersion.substring(prefixIndex + EtcdService.BUILD_METADATA_PREFIX.length());
   }
 
   @Override

@@ -63,7 +63,7 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
    * Alternative sets of server command-line options, which vary compaction and the snapshot chunk
    * size. The empty string uses the defaults. Each is combined with every replication variant.
    */
-  private static final List<String> SNAPSHOTS =
+  private static final List<String> SNAPSHOT_VARIANTS =
       List.of(
           "",
           "--snapshot-count 10 --snapshot-catchup-entries 0",
@@ -100,7 +100,7 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
   }
 
   @Override
-  public List<String> moments() {
+  public List<String> coveragePoints() {
     return switch (protocol) {
       case RAFT ->
           Arrays.stream(RaftCoveragePoints.Point.values()).map(point -> point.text).toList();
@@ -118,7 +118,9 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
           case PAXOS -> PAXOS_REPLICATION;
         };
     return replication.stream()
-        .flatMap(some -> SNAPSHOTS.stream().map(snapshots -> (some + " " + snapshots).strip()))
+        .flatMap(replicationFlags ->
+            SNAPSHOT_VARIANTS.stream()
+                .map(snapshots -> (replicationFlags + " " + snapshots).strip()))
         .toList();
   }
 
@@ -140,7 +142,7 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
       @Override
       public Set<Class<? extends Operation>> supports() {
         Set<Class<? extends Operation>> operations = EtcdClient.supports();
-        operations.remove(ReadReplica.class); // ComparedStores compares them continuously.
+        operations.remove(ReadReplica.class); // StoreComparator compares them continuously.
         return operations;
       }
 
@@ -172,10 +174,10 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
   public Optional<Membership> simulatedOperator(
       Map<String, SimulatedConnection> connections, boolean learners, Duration timeout) {
     Set<String> nodes = new LinkedHashSet<>(connections.keySet());
-    nodes.addAll(STRANGERS);
+    nodes.addAll(PHANTOM_MEMBERS);
     return changesMembers()
         ? Optional.of(
-            EtcdMembership.amongOthers(
+            EtcdMembership.forConcurrentOperator(
                 SimulatedServer.caller(connections, timeout),
                 SimulatedServer.peerUrls(nodes),
                 learners))

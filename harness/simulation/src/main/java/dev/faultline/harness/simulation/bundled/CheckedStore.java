@@ -36,13 +36,13 @@ final class CheckedStore implements StateMachine<CommandResult> {
    * The interval between checks for overdue leases. A leader proposes a lease's expiry every second
    * until it takes effect.
    */
-  private static final long OVERDUE_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long LEASE_CHECK_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** The minimum number of entries between two comparisons of the contents. A power of two. */
-  private static final int MIN_ENTRIES = 128;
+  private static final int MIN_COMPARE_INTERVAL = 128;
 
   /** An applied entry. The command is empty if the entry has none or was skipped. */
-  private record Applied(long term, ByteString command) {
+  private record AppliedEntry(long term, ByteString command) {
 
     @Override
     public String toString() {
@@ -54,8 +54,8 @@ final class CheckedStore implements StateMachine<CommandResult> {
 
   private final KvStateMachine store;
   private final SimulatedMachine machine;
-  private final WatchedIncarnation life;
-  private final ComparedStores others;
+  private final IncarnationObserver observer;
+  private final StoreComparator comparator;
   private long appliedIndex;
   private long nextCheckNanos = Long.MIN_VALUE;
 
@@ -69,7 +69,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
    * Whether the last snapshot was restored, from another node or an earlier incarnation, rather
    * than taken by this one.
    */
-  private boolean cameWithSnapshot;
+  private boolean wasRestored;
 
   private long snapshotIndex;
 
@@ -77,45 +77,48 @@ final class CheckedStore implements StateMachine<CommandResult> {
   private final Map<Long, Long> renewals = new HashMap<>(); // Never iterated.
 
   /** The size of the restored snapshot minus the size of the commands applied since. */
-  private long missingBytes;
+  private long bytesUntilSnapshot;
 
   /**
    * One check per open watch, which advances the watch and returns whether it had unsent responses.
    */
-  private final Set<BooleanSupplier> watches = new LinkedHashSet<>();
+  private final Set<BooleanSupplier> watchChecks = new LinkedHashSet<>();
 
   private long watchedRevision;
 
   CheckedStore(
-      KvStateMachine store, SimulatedMachine machine, WatchedIncarnation life, long snapshotCount) {
+      KvStateMachine store,
+      SimulatedMachine machine,
+      IncarnationObserver observer,
+      long snapshotCount) {
     this.snapshotCount = snapshotCount;
     this.store = store;
     this.watchedRevision = store.snapshot().revision();
     this.machine = machine;
-    this.life = life;
-    this.others = machine.shared(ComparedStores.class, ComparedStores::new);
+    this.observer = observer;
+    this.comparator = machine.shared(StoreComparator.class, StoreComparator::new);
   }
 
   @Override
   public CommandResult apply(long index, long term, byte[] command) {
-    missingBytes -= command.length;
+    bytesUntilSnapshot -= command.length;
     machine.hold(
         ServerInvariant.STATE_MACHINE_SAFETY,
         entry(index),
-        new Applied(term, UnsafeByteOperations.unsafeWrap(command)));
+        new AppliedEntry(term, UnsafeByteOperations.unsafeWrap(command)));
     CommandResult result;
     try {
       result = store.apply(index, term, command);
     } catch (RuntimeException e) {
-      life.emit((nanos, self) ->
-          new IncarnationEvent.NotApplied(nanos, self, index, LogEntry.inFull(command)));
+      observer.emit((nanos, self) ->
+          new IncarnationEvent.ApplyFailed(nanos, self, index, LogEntry.describeFully(command)));
       throw e;
     }
     if (command[0] == Command.FORMAT_VERSION
         && (command[1] == Command.LEASE_KEEP_ALIVE || command[1] == Command.LEASE_EXPIRY)) {
-      followLease(index, Command.decode(command), result);
+      checkLease(index, Command.decode(command), result);
     }
-    compare(index);
+    compareIfDue(index);
     return result;
   }
 
@@ -123,12 +126,12 @@ final class CheckedStore implements StateMachine<CommandResult> {
    * Checks that an expiry does not revoke a renewed lease. A leader proposes an expiry from its own
    * view, and a renewal may precede it in the log.
    */
-  private void followLease(long index, Command<?> command, CommandResult result) {
+  private void checkLease(long index, Command<?> command, CommandResult result) {
     if (command instanceof Command.LeaseKeepAlive(var request)) {
       renewals.put(request.getID(), index);
     } else if (command instanceof Command.LeaseExpiry(long lease, long renewalIndex)) {
       long renewedIndex = renewals.getOrDefault(lease, 0L);
-      if (result.refusal() == null && renewedIndex > renewalIndex) {
+      if (result.error() == null && renewedIndex > renewalIndex) {
         throw new InvariantViolationException(
             ServerInvariant.LEASES_LAST,
             "%s expires lease %d for a period that started with entry %d, although entry %d renewed it"
@@ -141,16 +144,19 @@ final class CheckedStore implements StateMachine<CommandResult> {
   @Override
   public void skip(long index, long term) {
     machine.hold(
-        ServerInvariant.STATE_MACHINE_SAFETY, entry(index), new Applied(term, ByteString.EMPTY));
+        ServerInvariant.STATE_MACHINE_SAFETY,
+        entry(index),
+        new AppliedEntry(term, ByteString.EMPTY));
     store.skip(index, term);
-    compare(index);
+    compareIfDue(index);
   }
 
   @Override
   public Iterable<byte[]> contents() {
-    cameWithSnapshot = false;
+    wasRestored = false;
     Iterable<byte[]> contents = store.contents();
-    others.hold(machine, ServerInvariant.SAME_SNAPSHOT, appliedIndex, store, hash(contents));
+    comparator.checkEqual(
+        machine, ServerInvariant.SAME_SNAPSHOT, appliedIndex, store, hash(contents));
     return contents;
   }
 
@@ -164,23 +170,24 @@ final class CheckedStore implements StateMachine<CommandResult> {
   public void restore(long index, Iterable<byte[]> contents) {
     store.restore(index, contents);
     appliedIndex = index;
-    cameWithSnapshot = true;
+    wasRestored = true;
     snapshotIndex = index;
     renewals.clear();
-    missingBytes = 0;
-    contents.forEach(block -> missingBytes += block.length);
-    boolean first = machine.shared(Restored.class, Restored::new).indexes.add(index);
-    long hash = hash(first ? store.contents() : contents);
-    others.hold(machine, ServerInvariant.SAME_SNAPSHOT, index, store, hash);
+    bytesUntilSnapshot = 0;
+    contents.forEach(block -> bytesUntilSnapshot += block.length);
+    boolean isFirstRestore =
+        machine.shared(RestoredSnapshots.class, RestoredSnapshots::new).indexes.add(index);
+    long hash = hash(isFirstRestore ? store.contents() : contents);
+    comparator.checkEqual(machine, ServerInvariant.SAME_SNAPSHOT, index, store, hash);
   }
 
   /** The last indexes of the snapshots that any store in the cluster has restored. */
-  private static final class Restored {
+  private static final class RestoredSnapshots {
     private final Set<Long> indexes = new HashSet<>(); // Never iterated.
   }
 
-  private static WatchedIncarnation.Numbered entry(long index) {
-    return new WatchedIncarnation.Numbered("entry", index);
+  private static IncarnationObserver.NumberedSubject entry(long index) {
+    return new IncarnationObserver.NumberedSubject("entry", index);
   }
 
   private static long hash(Iterable<byte[]> contents) {
@@ -193,7 +200,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
 
   @Override
   public CommandResult preview(byte[] command) {
-    life.answeredEarly(command);
+    observer.onEarlyAck(command);
     return store.preview(command);
   }
 
@@ -205,33 +212,36 @@ final class CheckedStore implements StateMachine<CommandResult> {
    * expiry), which clients might never notice, or only after hours.
    */
   @Override
-  public List<byte[]> due(long nowNanos, Supplier<ConsensusStatus> status) {
-    if (cameWithSnapshot && missingBytes < 0 && appliedIndex - snapshotIndex > 2 * snapshotCount) {
+  public List<byte[]> dueCommands(long nowNanos, Supplier<ConsensusStatus> status) {
+    if (wasRestored && bytesUntilSnapshot < 0 && appliedIndex - snapshotIndex > 2 * snapshotCount) {
       throw new InvariantViolationException(
           ServerInvariant.REGULAR_SNAPSHOTS,
           "%s has a snapshot up to entry %d and has applied entry %d, without taking a new snapshot"
               .formatted(machine.node(), snapshotIndex, appliedIndex),
           About.NOTHING.withNodes(machine.node()).withEntries(snapshotIndex, appliedIndex));
     }
-    notifyWatchers();
-    List<byte[]> due = store.due(nowNanos, status);
+    checkWatchersNotified();
+    List<byte[]> due = store.dueCommands(nowNanos, status);
     for (byte[] command : due) {
       if (Command.decode(command) instanceof Command.LeaseExpiry(long lease, long unused)) {
-        life.emit((nanos, self) -> new IncarnationEvent.ProposedEnd(nanos, self, lease));
-        nextCheckNanos = nowNanos + OVERDUE_NANOS;
+        observer.emit(
+            (nanos, self) -> new IncarnationEvent.ProposedLeaseExpiry(nanos, self, lease));
+        nextCheckNanos = nowNanos + LEASE_CHECK_INTERVAL_NANOS;
       }
     }
     if (nowNanos >= nextCheckNanos) {
-      nextCheckNanos = nowNanos + OVERDUE_NANOS;
-      Map.Entry<Long, Long> seconds = store.leastLeaseSeconds().orElse(null);
-      if (seconds != null && seconds.getValue() < 0 && status.get().role() == Role.LEADER) {
+      nextCheckNanos = nowNanos + LEASE_CHECK_INTERVAL_NANOS;
+      Map.Entry<Long, Long> shortestLease = store.nextExpiringLease().orElse(null);
+      if (shortestLease != null
+          && shortestLease.getValue() < 0
+          && status.get().role() == Role.LEADER) {
         throw new InvariantViolationException(
             ServerInvariant.LEASES_END,
             "%s leads and does not revoke lease %d, which expired %d s ago; it %s"
                 .formatted(
                     machine.node(),
-                    seconds.getKey(),
-                    -seconds.getValue(),
+                    shortestLease.getKey(),
+                    -shortestLease.getValue(),
                     describeNextExpiryCheck(nowNanos)),
             About.NOTHING.withNodes(machine.node()));
       }
@@ -243,21 +253,21 @@ final class CheckedStore implements StateMachine<CommandResult> {
    * Registers a watch to be checked for missed notifications, and returns a task that unregisters
    * it.
    */
-  Runnable watched(BooleanSupplier wasOverdue) {
-    watches.add(wasOverdue);
-    return () -> watches.remove(wasOverdue);
+  Runnable registerWatch(BooleanSupplier hadUnsentResponses) {
+    watchChecks.add(hadUnsentResponses);
+    return () -> watchChecks.remove(hadUnsentResponses);
   }
 
   /**
    * Checks that waiting watchers were notified of the last change. Clients would rarely notice a
    * miss, because the next change repairs it, and under load that follows immediately.
    */
-  private void notifyWatchers() {
+  private void checkWatchersNotified() {
     long before = watchedRevision;
     watchedRevision = store.snapshot().revision();
     if (watchedRevision != before
-        && !watches.isEmpty()
-        && List.copyOf(watches).stream().anyMatch(BooleanSupplier::getAsBoolean)) {
+        && !watchChecks.isEmpty()
+        && List.copyOf(watchChecks).stream().anyMatch(BooleanSupplier::getAsBoolean)) {
       throw new InvariantViolationException(
           ServerInvariant.WATCHERS_ARE_TOLD,
           ("%s advanced from revision %d to revision %d with entry %d, and did not notify a waiting"
@@ -285,13 +295,13 @@ final class CheckedStore implements StateMachine<CommandResult> {
    * number of keys, so the amortized cost per entry is constant. Nodes with equal contents compare
    * at the same indexes.
    */
-  private void compare(long index) {
+  private void compareIfDue(long index) {
     appliedIndex = index;
-    if (index % MIN_ENTRIES == 0) {
+    if (index % MIN_COMPARE_INTERVAL == 0) {
       KvSnapshot contents = store.snapshot();
       int keys = Math.max(1, contents.count(KeyRange.ALL));
-      if (index % Math.max(MIN_ENTRIES, Integer.highestOneBit(keys)) == 0) {
-        others.hold(machine, ServerInvariant.SAME_CONTENTS, index, store, hash(contents));
+      if (index % Math.max(MIN_COMPARE_INTERVAL, Integer.highestOneBit(keys)) == 0) {
+        comparator.checkEqual(machine, ServerInvariant.SAME_CONTENTS, index, store, hash(contents));
       }
     }
   }

@@ -20,9 +20,9 @@ final class ClusterLogs {
 
   private record LogPosition(long index, long term) {}
 
-  private record Answer(long index, long hash) {}
+  private record Acknowledgement(long index, long hash) {}
 
-  private final Map<String, LogCopy> copies = new TreeMap<>();
+  private final Map<String, RaftLogModel> logsByNode = new TreeMap<>();
   private final Map<LogPosition, Long> hashes = new HashMap<>(); // Never iterated.
 
   /**
@@ -31,28 +31,28 @@ final class ClusterLogs {
    */
   private long[] latestHashes = new long[1024];
 
-  private final LogCopy.Entries committed = new LogCopy.Entries();
+  private final RaftLogModel.Entries committed = new RaftLogModel.Entries();
 
   /** The highest index that the leader of each term has committed. */
-  private final NavigableMap<Long, Long> committedIn = new TreeMap<>();
+  private final NavigableMap<Long, Long> commitIndexByTerm = new TreeMap<>();
 
   /** For each term, the last entry that was acknowledged to a client before it was applied. */
-  private final NavigableMap<Long, Answer> answeredIn = new TreeMap<>();
+  private final NavigableMap<Long, Acknowledgement> earlyAcksByTerm = new TreeMap<>();
 
   /**
    * Forgets the log of {@code node}, whose disk has been replaced, whether or not its next start
    * succeeds.
    */
-  void replaced(String node) {
-    copies.remove(node);
+  void onDiskReplaced(String node) {
+    logsByNode.remove(node);
   }
 
   /**
    * Registers the log of a new incarnation of {@code node}. Returns the previous incarnation's log,
    * or {@code copy} if there is none.
    */
-  LogCopy begin(String node, LogCopy copy) {
-    LogCopy before = copies.put(node, copy);
+  RaftLogModel register(String node, RaftLogModel copy) {
+    RaftLogModel before = logsByNode.put(node, copy);
     return before == null ? copy : before;
   }
 
@@ -62,7 +62,7 @@ final class ClusterLogs {
    *
    * @param index the snapshot's last index, or 0 if there is no snapshot
    */
-  LogCopy.Entries committed(String node, long index) {
+  RaftLogModel.Entries checkSnapshotCommitted(String node, long index) {
     if (index > committed.lastIndex()) {
       throw new InvariantViolationException(
           ServerInvariant.COMMITTED_SNAPSHOT,
@@ -74,7 +74,7 @@ final class ClusterLogs {
   }
 
   /** Records an entry that {@code node} has appended, and checks the Log Matching property. */
-  void logged(String node, long index, long term, long hash) {
+  void recordAppend(String node, long index, long term, long hash) {
     int offset = (int) index;
     if (offset >= latestHashes.length) {
       latestHashes = Arrays.copyOf(latestHashes, 2 * offset);
@@ -97,28 +97,32 @@ final class ClusterLogs {
    * Checks that {@code node}, the new leader of {@code term}, has all entries that were committed
    * or acknowledged in earlier terms (Leader Completeness).
    */
-  void elected(String node, long term) {
-    LogCopy.Entries log = copy(node).entries;
-    committedIn
+  void checkLeaderCompleteness(String node, long term) {
+    RaftLogModel.Entries log = requireLog(node).entries;
+    commitIndexByTerm
         .headMap(term)
-        .forEach((in, index) -> {
-          if (!log.agreesWith(committed, index)) {
+        .forEach((earlierTerm, index) -> {
+          if (!log.matchesUpTo(committed, index)) {
             throw new InvariantViolationException(
                 ServerInvariant.LEADER_COMPLETENESS,
                 "%s leads term %d without entry %d, committed in term %d"
-                    .formatted(node, term, index, in),
-                About.NOTHING.withNodes(node).withTerms(term, in).withEntries(index));
+                    .formatted(node, term, index, earlierTerm),
+                About.NOTHING.withNodes(node).withTerms(term, earlierTerm).withEntries(index));
           }
         });
-    answeredIn
+    earlyAcksByTerm
         .headMap(term)
-        .forEach((in, answer) -> {
-          if (log.lastIndex() < answer.index() || log.hash(answer.index()) != answer.hash()) {
+        .forEach((earlierTerm, acknowledgement) -> {
+          if (log.lastIndex() < acknowledgement.index()
+              || log.hash(acknowledgement.index()) != acknowledgement.hash()) {
             throw new InvariantViolationException(
                 ServerInvariant.ANSWERED_WRITES_STAY,
                 "%s leads term %d without entry %d, which was acknowledged to a client in term %d"
-                    .formatted(node, term, answer.index(), in),
-                About.NOTHING.withNodes(node).withTerms(term, in).withEntries(answer.index()));
+                    .formatted(node, term, acknowledgement.index(), earlierTerm),
+                About.NOTHING
+                    .withNodes(node)
+                    .withTerms(term, earlierTerm)
+                    .withEntries(acknowledgement.index()));
           }
         });
   }
@@ -127,8 +131,8 @@ final class ClusterLogs {
    * Records that {@code node} acknowledged an entry to a client before it knew that the entry was
    * committed.
    */
-  void answeredEarly(String node, long index, long term) {
-    answeredIn.put(term, new Answer(index, copy(node).entries.hash(index)));
+  void recordEarlyAck(String node, long index, long term) {
+    earlyAcksByTerm.put(term, new Acknowledgement(index, requireLog(node).entries.hash(index)));
   }
 
   /** Returns the highest index that any node has committed. */
@@ -144,52 +148,52 @@ final class ClusterLogs {
    * Records that the leader {@code node} commits up to {@code index} by counting replicas. Checks
    * that the entry is durable on a majority and belongs to {@code term}.
    */
-  void commits(String node, long term, long index, Configuration members) {
-    LogCopy.Entries log = copy(node).entries;
-    int copiesOnDisk = copiesOnDisk(copy(node), index, members);
-    if (copiesOnDisk < members.quorum()) {
+  void recordCommit(String node, long term, long index, Configuration members) {
+    RaftLogModel.Entries log = requireLog(node).entries;
+    int durableReplicas = durableReplicas(requireLog(node), index, members);
+    if (durableReplicas < members.quorum()) {
       throw new InvariantViolationException(
           ServerInvariant.MAJORITY_COMMITS,
           "%s commits entry %d in term %d, which %d of %d nodes have"
-              .formatted(node, index, term, copiesOnDisk, members.voters().size()),
+              .formatted(node, index, term, durableReplicas, members.voters().size()),
           About.NOTHING.withNodes(node).withTerms(term).withEntries(index));
     }
-    if (index < copy(node).termBegins(term)) {
+    if (index < requireLog(node).termStartIndex(term)) {
       throw new InvariantViolationException(
           ServerInvariant.COMMITS_OWN_TERM,
           "%s commits entry %d in term %d, and that entry is from an earlier term"
               .formatted(node, index, term),
           About.NOTHING.withNodes(node).withTerms(term).withEntries(index));
     }
-    learns(node, Math.min(index, committed.lastIndex()));
+    checkCommitted(node, Math.min(index, committed.lastIndex()));
     committed.extend(log, index);
-    committedIn.merge(term, index, Math::max);
+    commitIndexByTerm.merge(term, index, Math::max);
   }
 
   /**
    * Returns how many voters among {@code members} have durably stored {@code log} up to {@code
    * index}.
    */
-  int copiesOnDisk(LogCopy log, long index, Configuration members) {
-    int copiesOnDisk = 0;
+  int durableReplicas(RaftLogModel log, long index, Configuration members) {
+    int durableReplicas = 0;
     for (NodeId voter : members.voters()) {
-      LogCopy copy = copies.get(voter.name());
+      RaftLogModel copy = logsByNode.get(voter.name());
       if (copy != null && copy.hasOnDisk(log.entries, index)) {
-        copiesOnDisk++;
+        durableReplicas++;
       }
     }
-    return copiesOnDisk;
+    return durableReplicas;
   }
 
   /** Returns the log of {@code node}, or null if it has never started. */
-  @Nullable LogCopy logOf(NodeId node) {
-    return copies.get(node.name());
+  @Nullable RaftLogModel logOf(NodeId node) {
+    return logsByNode.get(node.name());
   }
 
   /** Returns the nodes that have durably stored the log of {@code node} up to {@code index}. */
-  List<String> holders(String node, long index) {
-    LogCopy.Entries log = copy(node).entries;
-    return copies.entrySet().stream()
+  List<String> nodesStoring(String node, long index) {
+    RaftLogModel.Entries log = requireLog(node).entries;
+    return logsByNode.entrySet().stream()
         .filter(copy -> copy.getValue().hasOnDisk(log, index))
         .map(Map.Entry::getKey)
         .toList();
@@ -199,8 +203,8 @@ final class ClusterLogs {
    * Checks that the entries up to {@code index}, which {@code node} considers committed, really are
    * committed.
    */
-  void learns(String node, long index) {
-    if (!copy(node).entries.agreesWith(committed, index)) {
+  void checkCommitted(String node, long index) {
+    if (!requireLog(node).entries.matchesUpTo(committed, index)) {
       throw new InvariantViolationException(
           ServerInvariant.MAJORITY_COMMITS,
           "%s considers its entry %d committed, although no leader committed that entry"
@@ -209,8 +213,8 @@ final class ClusterLogs {
     }
   }
 
-  private LogCopy copy(String node) {
-    LogCopy copy = copies.get(node);
+  private RaftLogModel requireLog(String node) {
+    RaftLogModel copy = logsByNode.get(node);
     if (copy == null) {
       throw new IllegalStateException(node + " has not begun");
     }

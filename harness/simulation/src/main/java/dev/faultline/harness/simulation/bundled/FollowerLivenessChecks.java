@@ -1,8 +1,8 @@
 package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.checkers.About;
+import dev.faultline.harness.simulation.bundled.IncarnationObserver.Step;
 import dev.faultline.harness.simulation.bundled.RaftEvent.LogEnd;
-import dev.faultline.harness.simulation.bundled.WatchedIncarnation.Step;
 import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.raft.consensus.BootState.Snapshot;
 import dev.faultline.raft.consensus.Configuration;
@@ -49,23 +49,24 @@ final class FollowerLivenessChecks {
    * @param members the configuration, which is empty if the node does not know it yet and so must
    *     not vote
    */
-  void stepped(Step step, LogCopy log, Configuration members) {
-    votes(step, log, members);
+  void checkStep(Step step, RaftLogModel log, Configuration members) {
+    checkVoteGranted(step, log, members);
     for (Effect effect : step.effects()) {
       if (effect instanceof Effect.Persist persist) {
         stateSequence = persist.state() == null ? stateSequence : persist.sequence();
-        keepsEntries(step, persist.snapshot(), log);
-      } else if (effect instanceof Effect.Send(var unused, RaftMessage.AppendResponse answer)
-          && !answer.isToEarlierTerm()) {
-        answeredRound = Math.max(answer.term() == answeredTerm ? answeredRound : 0, answer.round());
-        answeredTerm = answer.term();
+        checkEntriesRetained(step, persist.snapshot(), log);
+      } else if (effect instanceof Effect.Send(var unused, RaftMessage.AppendResponse response)
+          && !response.isToEarlierTerm()) {
+        answeredRound =
+            Math.max(response.term() == answeredTerm ? answeredRound : 0, response.round());
+        answeredTerm = response.term();
       }
     }
     for (Input input : step.inputs()) {
       if (input instanceof Input.Persisted(long sequence)) {
         persistedSequence = sequence;
       } else if (input instanceof Input.Receive(NodeId from, RaftMessage.AppendRequest request)) {
-        answers(step, from, request, log);
+        checkResponded(step, from, request, log);
       }
     }
   }
@@ -74,9 +75,10 @@ final class FollowerLivenessChecks {
    * Checks that the node reports its term to a stale leader, and answers a new heartbeat from its
    * current leader immediately, unless its term is still being persisted.
    */
-  private void answers(Step step, NodeId leader, RaftMessage.AppendRequest request, LogCopy log) {
+  private void checkResponded(
+      Step step, NodeId leader, RaftMessage.AppendRequest request, RaftLogModel log) {
     long term = step.after().term();
-    if (request.term() < step.before().term() && !answers(step, leader)) {
+    if (request.term() < step.before().term() && !checkResponded(step, leader)) {
       throw new InvariantViolationException(
           ServerInvariant.ANSWERS_LEADERS,
           "%s is in term %d and does not report that to %s, which contacted it as the leader of term %d"
@@ -97,7 +99,7 @@ final class FollowerLivenessChecks {
     }
   }
 
-  private static boolean answers(Step step, NodeId leader) {
+  private static boolean checkResponded(Step step, NodeId leader) {
     return step.effects().stream()
         .anyMatch(effect ->
             effect instanceof Effect.Send(NodeId to, RaftMessage.AppendResponse unused)
@@ -108,12 +110,13 @@ final class FollowerLivenessChecks {
    * Checks that installing a snapshot keeps matching entries after its last index, since the node
    * may have acknowledged them.
    */
-  private void keepsEntries(Step step, @Nullable Snapshot snapshot, LogCopy log) {
+  private void checkEntriesRetained(Step step, @Nullable Snapshot snapshot, RaftLogModel log) {
     if (snapshot != null
         && step.inputs().size() == 1 // Otherwise a leader may just have overwritten them.
         && snapshot.index() > log.committedIndex()
         && snapshot.index() < log.lastIndex()
-        && log.entries.agreesWith(cluster.committed(node, snapshot.index()), snapshot.index())) {
+        && log.entries.matchesUpTo(
+            cluster.checkSnapshotCommitted(node, snapshot.index()), snapshot.index())) {
       throw new InvariantViolationException(
           ServerInvariant.KEEPS_LATER_ENTRIES,
           ("%s already has all entries of a snapshot up to entry %d, and discards the later ones,"
@@ -128,7 +131,7 @@ final class FollowerLivenessChecks {
    * date, unless it has voted for another in that term (Raft paper, sections 5.2 and 5.4.1).
    * Otherwise a live majority might never elect a leader.
    */
-  private void votes(Step step, LogCopy log, Configuration members) {
+  private void checkVoteGranted(Step step, RaftLogModel log, Configuration members) {
     ConsensusStatus before = step.before();
     if (step.inputs().size() == 1
         && step.inputs().getFirst()
@@ -138,8 +141,8 @@ final class FollowerLivenessChecks {
         && !members.members().isEmpty()
         && LogEnd.of(request).compareTo(new LogEnd(log.lastTerm(), log.lastIndex())) >= 0
         && (request.preVote()
-            ? request.term() > before.term() && !wouldVote(step, candidate, request.term())
-            : isFree(log.state(), candidate, request.term())
+            ? request.term() > before.term() && !grantedPreVote(step, candidate, request.term())
+            : canVoteFor(log.state(), candidate, request.term())
                 && !hasVoted(step, log.state(), candidate, request.term()))) {
       throw new InvariantViolationException(
           ServerInvariant.VOTES_IF_IT_CAN,
@@ -160,12 +163,12 @@ final class FollowerLivenessChecks {
     }
   }
 
-  private static boolean wouldVote(Step step, NodeId candidate, long term) {
+  private static boolean grantedPreVote(Step step, NodeId candidate, long term) {
     return step.effects()
         .contains(new Effect.Send(candidate, new RaftMessage.VoteResponse(term, true, true)));
   }
 
-  private static boolean isFree(HardState state, NodeId candidate, long term) {
+  private static boolean canVoteFor(HardState state, NodeId candidate, long term) {
     return term > state.term()
         || (term == state.term()
             && (state.votedFor() == null || state.votedFor().equals(candidate)));

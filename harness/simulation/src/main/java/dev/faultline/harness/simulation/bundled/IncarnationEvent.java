@@ -7,13 +7,14 @@ import java.util.List;
 public sealed interface IncarnationEvent extends NodeEvent {
 
   /**
-   * The node recovered its state from disk before it {@linkplain NodeEvent.Began started}.
+   * The node recovered its state from disk before it {@linkplain NodeEvent.Started started}.
    *
    * @param snapshotIndex the last index that its snapshot covers, or 0 if it has none
-   * @param lost the entries of the previous incarnation's log that are now missing
+   * @param lostEntries the entries of the previous incarnation's log that are now missing
    * @param incarnation the incarnation number that the node believes it has
    */
-  record Found(long nanos, String node, long snapshotIndex, List<LogEntry> lost, long incarnation)
+  record Recovered(
+      long nanos, String node, long snapshotIndex, List<LogEntry> lostEntries, long incarnation)
       implements IncarnationEvent {}
 
   /**
@@ -28,28 +29,29 @@ public sealed interface IncarnationEvent extends NodeEvent {
   /**
    * The node crashed or violated an invariant in the step in which it received {@code message}.
    *
-   * @param answers the messages that it was about to send to {@code peer} in that step
+   * @param responses the messages that it was about to send to {@code peer} in that step
    */
-  record HeardLast(long nanos, String node, String peer, Object message, List<Object> answers)
+  record FailedOnMessage(
+      long nanos, String node, String peer, Object message, List<Object> responses)
       implements IncarnationEvent {}
 
   /** The node found that a lease had expired, and proposed revoking it. */
-  record ProposedEnd(long nanos, String node, long lease) implements IncarnationEvent {}
+  record ProposedLeaseExpiry(long nanos, String node, long lease) implements IncarnationEvent {}
 
   /** The node's state machine threw an exception while applying the command at {@code index}. */
-  record NotApplied(long nanos, String node, long index, String command)
+  record ApplyFailed(long nanos, String node, long index, String command)
       implements IncarnationEvent {}
 
   /**
    * The node began to serve a read for one of its clients.
    *
-   * @param leads whether it considered itself the leader of {@code term}
+   * @param isLeader whether it considered itself the leader of {@code term}
    * @param index the read index, up to which it had to apply the log
    * @param confirmed whether it had heard from a majority, or from its leader, since the client's
    *     request
    */
   record ServedRead(
-      long nanos, String node, boolean leads, long term, long index, boolean confirmed)
+      long nanos, String node, boolean isLeader, long term, long index, boolean confirmed)
       implements IncarnationEvent {}
 
   /**
@@ -64,7 +66,7 @@ public sealed interface IncarnationEvent extends NodeEvent {
   record Synced(long nanos, String node, List<String> files) implements IncarnationEvent {}
 
   /** The node persisted its own snapshot, which replaces its log up to {@code index}. */
-  record KeptSnapshot(long nanos, String node, long index) implements IncarnationEvent {}
+  record SavedSnapshot(long nanos, String node, long index) implements IncarnationEvent {}
 
   /** The node found that a peer needs a snapshot, and sends the one at {@code index}. */
   record SentSnapshot(long nanos, String node, String peer, long index)
@@ -73,22 +75,22 @@ public sealed interface IncarnationEvent extends NodeEvent {
   /**
    * The node sent a chunk of its snapshot at {@code index}.
    *
-   * @param transfer the ID that all chunks of one transfer share
+   * @param transferId the ID that all chunks of one transfer share
    * @param hash a hash of the chunk, which reveals whether a retransmission had different contents
    */
-  record SentPart(
-      long nanos, String node, String peer, long transfer, long index, int part, int hash)
+  record SentSnapshotChunk(
+      long nanos, String node, String peer, long transferId, long index, int chunk, int hash)
       implements IncarnationEvent {}
 
   /** The node requested the next snapshot chunk from {@code peer}. */
-  record WantedPart(long nanos, String node, String peer, long transfer, int part)
+  record RequestedSnapshotChunk(long nanos, String node, String peer, long transferId, int chunk)
       implements IncarnationEvent {}
 
   /** The node installed another node's snapshot, replacing its log and its state machine. */
-  record TookSnapshot(long nanos, String node, long index, long committed)
+  record InstalledSnapshot(long nanos, String node, long index, long commitIndex)
       implements IncarnationEvent {}
 
   /** The node ignored another node's snapshot because it had already caught up. */
-  record RefusedSnapshot(long nanos, String node, long index, long committed)
+  record IgnoredSnapshot(long nanos, String node, long index, long commitIndex)
       implements IncarnationEvent {}
 }

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Ascii;
 import dev.faultline.raft.consensus.Configuration;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.Entry;
 import dev.faultline.raft.consensus.Entry.Payload;
 import dev.faultline.raft.consensus.MemberChange;
@@ -41,7 +41,7 @@ public record LogEntry(
   /** The pseudo-key of entries that compact the store's history. */
   public static final String OLDEST_REVISION = "oldest revision";
 
-  private static final int MAX_LETTERS = 300;
+  private static final int MAX_DESCRIPTION_LENGTH = 300;
 
   static List<LogEntry> of(List<Entry> entries) {
     return entries.stream().map(LogEntry::of).toList();
@@ -72,16 +72,16 @@ public record LogEntry(
   }
 
   /** Returns the full text of a command, truncated to a few lines. */
-  static String inFull(byte[] command) {
-    String all = Command.decode(command).toString().replaceAll("\\s+", " ");
-    return Ascii.truncate(all, MAX_LETTERS, "…");
+  static String describeFully(byte[] command) {
+    String text = Command.decode(command).toString().replaceAll("\\s+", " ");
+    return Ascii.truncate(text, MAX_DESCRIPTION_LENGTH, "…");
   }
 
   /** Returns the members' names, with non-voters marked. */
   static String describe(Collection<Configuration.Member> members) {
     return members.stream()
         .map(member ->
-            member.node().name() + (member.standing() == Standing.VOTER ? "" : " without a vote"))
+            member.node().name() + (member.type() == MemberType.VOTER ? "" : " without a vote"))
         .collect(joining(", "));
   }
 
@@ -95,8 +95,8 @@ public record LogEntry(
         case Command.LeaseRevoke(var request) -> new Write("lease " + request.getID(), null);
         case Command.LeaseExpiry(long id, var unused) -> new Write("lease " + id, null);
         case Command.Txn(TxnRequest request) -> of(request);
-        case Command.ChangeMembers(MemberChange change) when !change.outcome().isEmpty() ->
-            new Write(MEMBERS, describe(change.outcome()));
+        case Command.ChangeMembers(MemberChange change) when !change.newMembers().isEmpty() ->
+            new Write(MEMBERS, describe(change.newMembers()));
         case Command.Compact(var request) ->
             new Write(OLDEST_REVISION, Long.toString(request.getRevision()));
         default -> null;

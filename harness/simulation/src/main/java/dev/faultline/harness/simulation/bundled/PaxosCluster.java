@@ -53,7 +53,7 @@ final class PaxosCluster {
   private final Map<Long, Chosen> chosen = new HashMap<>();
 
   /** The highest slot proposed under each proposal number. */
-  private final Map<Long, Long> lastProposed = new HashMap<>();
+  private final Map<Long, Long> lastProposedSlot = new HashMap<>();
 
   private final Map<String, Long> promised = new HashMap<>();
 
@@ -61,17 +61,17 @@ final class PaxosCluster {
    * For each proposal number, the message in which each node first promised it. A proposer's own
    * prepare request counts as its promise.
    */
-  private final Map<Long, SortedMap<String, NodeEvent>> promisers = new LinkedHashMap<>();
+  private final Map<Long, SortedMap<String, NodeEvent>> promisesByNumber = new LinkedHashMap<>();
 
   /** The last durable state of each node. */
-  final Map<String, PaxosInvariants.Written> disks = new HashMap<>();
+  final Map<String, PaxosInvariants.PersistentState> durableStates = new HashMap<>();
 
   /**
    * Records that a node has sent {@code promise}, and so must accept nothing below {@code number}.
    */
-  void promised(long number, NodeEvent promise) {
+  void recordPromise(long number, NodeEvent promise) {
     promised.merge(promise.node(), number, Math::max);
-    promisers
+    promisesByNumber
         .computeIfAbsent(number, unused -> new TreeMap<>())
         .putIfAbsent(promise.node(), promise);
   }
@@ -80,9 +80,9 @@ final class PaxosCluster {
   List<NodeEvent> promises(long... numbers) {
     return Arrays.stream(numbers)
         .distinct()
-        .mapToObj(promisers::get)
+        .mapToObj(promisesByNumber::get)
         .filter(Objects::nonNull)
-        .flatMap(ofNumber -> ofNumber.values().stream())
+        .flatMap(byNode -> byNode.values().stream())
         .toList();
   }
 
@@ -90,18 +90,18 @@ final class PaxosCluster {
    * Checks that a majority has promised {@code number}, under which {@code node} is sending accept
    * requests.
    */
-  void leads(String node, long number, int majority) {
-    Set<String> by = promisers.getOrDefault(number, new TreeMap<>()).keySet();
-    if (by.size() < majority) {
+  void checkMajorityPromised(String node, long number, int majority) {
+    Set<String> promisedBy = promisesByNumber.getOrDefault(number, new TreeMap<>()).keySet();
+    if (promisedBy.size() < majority) {
       throw new InvariantViolationException(
           ServerInvariant.PROMISES_FIRST,
           "%s proposes under %d, which only %s has promised"
-              .formatted(node, number, String.join(" and ", by)),
+              .formatted(node, number, String.join(" and ", promisedBy)),
           About.NOTHING.withNodes(node).withTerms(number),
           // Evidence: it may have counted promises for another of its own numbers.
-          promisers.values().stream()
-              .filter(ofNumber -> ofNumber.get(node) instanceof PaxosEvent.Asked)
-              .flatMap(ofNumber -> ofNumber.values().stream())
+          promisesByNumber.values().stream()
+              .filter(byNode -> byNode.get(node) instanceof PaxosEvent.SentPrepare)
+              .flatMap(byNode -> byNode.values().stream())
               .toList());
     }
   }
@@ -110,14 +110,14 @@ final class PaxosCluster {
    * Checks that {@code node} has not promised a number higher than {@code number}, under which it
    * is accepting.
    */
-  void accepts(String node, long number) {
-    long least = promised.getOrDefault(node, 0L);
-    if (number < least) {
+  void checkAccept(String node, long number) {
+    long highestPromised = promised.getOrDefault(node, 0L);
+    if (number < highestPromised) {
       throw new InvariantViolationException(
           ServerInvariant.PROMISE_KEPT,
-          "%s accepts under %d and has promised %d".formatted(node, number, least),
-          About.NOTHING.withNodes(node).withTerms(number, least),
-          promises(number, least));
+          "%s accepts under %d and has promised %d".formatted(node, number, highestPromised),
+          About.NOTHING.withNodes(node).withTerms(number, highestPromised),
+          promises(number, highestPromised));
     }
   }
 
@@ -125,56 +125,63 @@ final class PaxosCluster {
    * Records that {@code node} proposes {@code entry}. Checks that this neither contradicts a chosen
    * value nor skips a slot.
    */
-  void proposes(String node, long number, Entry entry) {
-    Chosen already = chosen.get(entry.index());
-    if (already != null && number > already.number() && !already.value().equals(Value.of(entry))) {
+  void recordProposal(String node, long number, Entry entry) {
+    Chosen existing = chosen.get(entry.index());
+    if (existing != null
+        && number > existing.number()
+        && !existing.value().equals(Value.of(entry))) {
       throw new InvariantViolationException(
           ServerInvariant.CHOSEN_VALUE_STAYS,
           "%s proposes %s for slot %d under %d, where %s was chosen under %d"
               .formatted(
-                  node, Value.of(entry), entry.index(), number, already.value(), already.number()),
+                  node,
+                  Value.of(entry),
+                  entry.index(),
+                  number,
+                  existing.value(),
+                  existing.number()),
           About.NOTHING
               .withNodes(node)
-              .withTerms(number, already.number())
+              .withTerms(number, existing.number())
               .withEntries(entry.index()),
-          promises(number, already.number()));
+          promises(number, existing.number()));
     }
-    long before = entry.index() - 1;
-    if (before > lastProposed.getOrDefault(number, 0L) && !isChosen(before)) {
+    long previousSlot = entry.index() - 1;
+    if (previousSlot > lastProposedSlot.getOrDefault(number, 0L) && !isChosen(previousSlot)) {
       throw new InvariantViolationException(
           ServerInvariant.NO_OPEN_SLOT,
           "%s proposes for slot %d under %d, and for slot %d nothing, where none is chosen"
-              .formatted(node, entry.index(), number, before),
-          About.NOTHING.withNodes(node).withTerms(number).withEntries(entry.index(), before),
+              .formatted(node, entry.index(), number, previousSlot),
+          About.NOTHING.withNodes(node).withTerms(number).withEntries(entry.index(), previousSlot),
           promises(number));
     }
-    lastProposed.merge(number, entry.index(), Math::max);
+    lastProposedSlot.merge(number, entry.index(), Math::max);
   }
 
   /**
    * Records that {@code node} has durably accepted {@code proposal}, which is chosen once a
    * majority has.
    */
-  void accepted(String node, Proposal<Entry> proposal, int majority) {
+  void recordAcceptance(String node, Proposal<Entry> proposal, int majority) {
     long slot = proposal.value().index();
-    Set<String> all =
+    Set<String> acceptedBy =
         acceptors.computeIfAbsent(
             new SlotBallot(slot, proposal.number()), unused -> new HashSet<>());
-    all.add(node);
-    if (all.size() >= majority) {
+    acceptedBy.add(node);
+    if (acceptedBy.size() >= majority) {
       choose(slot, new Chosen(proposal.number(), Value.of(proposal.value())));
     }
   }
 
-  private void choose(long slot, Chosen now) {
-    Chosen before = chosen.putIfAbsent(slot, now);
-    if (before != null && !before.value().equals(now.value())) {
+  private void choose(long slot, Chosen choice) {
+    Chosen before = chosen.putIfAbsent(slot, choice);
+    if (before != null && !before.value().equals(choice.value())) {
       throw new InvariantViolationException(
           ServerInvariant.ONE_VALUE,
           "%s is chosen for slot %d under %d, and %s was under %d"
-              .formatted(now.value(), slot, now.number(), before.value(), before.number()),
-          About.NOTHING.withTerms(now.number(), before.number()).withEntries(slot),
-          promises(now.number(), before.number()));
+              .formatted(choice.value(), slot, choice.number(), before.value(), before.number()),
+          About.NOTHING.withTerms(choice.number(), before.number()).withEntries(slot),
+          promises(choice.number(), before.number()));
     }
   }
 
@@ -184,7 +191,7 @@ final class PaxosCluster {
   }
 
   /** Checks that {@code entry}, which {@code node} has learned, really is chosen. */
-  void learns(String node, Entry entry) {
+  void checkLearned(String node, Entry entry) {
     Chosen known = chosen.get(entry.index());
     if (known == null || !known.value().equals(Value.of(entry))) {
       throw new InvariantViolationException(

@@ -20,7 +20,7 @@ public sealed interface PaxosEvent extends NodeEvent {
    * The node sent a prepare request (phase 1a) for {@code number}, covering the slots from {@code
    * firstSlot} on.
    */
-  record Asked(long nanos, String node, long number, long firstSlot) implements PaxosEvent {}
+  record SentPrepare(long nanos, String node, long number, long firstSlot) implements PaxosEvent {}
 
   /**
    * The node promised a proposer to accept nothing below {@code number} (phase 1b).

@@ -20,15 +20,15 @@ import java.util.List;
  * Checks one incarnation of a Paxos node against the safety properties in Lamport's "Paxos Made
  * Simple", using a global view of all nodes' disks.
  */
-final class PaxosInvariants extends WatchedIncarnation {
+final class PaxosInvariants extends IncarnationObserver {
 
   /** A node's persistent state: its acceptor state and the last slot of its log. */
-  record Written(PaxosState state, long lastSlot) {}
+  record PersistentState(PaxosState state, long lastSlot) {}
 
   private final int majority;
   private final PaxosCluster cluster;
-  private Written latest = new Written(PaxosState.INITIAL, 0);
-  private Written durable = latest;
+  private PersistentState latest = new PersistentState(PaxosState.INITIAL, 0);
+  private PersistentState durable = latest;
   private PaxosCoveragePoints coveragePoints = new PaxosCoveragePoints(0, unused -> {});
   private long lastTerm;
 
@@ -39,16 +39,16 @@ final class PaxosInvariants extends WatchedIncarnation {
   }
 
   @Override
-  void begins(BootState boot) {
+  void onRecover(BootState boot) {
     long snapshotSlot = boot.snapshot() == null ? 0 : boot.snapshot().index();
-    latest = new Written((PaxosState) boot.state(), lastSlot(boot.log(), snapshotSlot));
+    latest = new PersistentState((PaxosState) boot.state(), lastSlot(boot.log(), snapshotSlot));
     emit((nanos, self) ->
-        new IncarnationEvent.Found(nanos, self, snapshotSlot, List.of(), boot.incarnation()));
-    Written before = cluster.disks.getOrDefault(node, latest);
+        new IncarnationEvent.Recovered(nanos, self, snapshotSlot, List.of(), boot.incarnation()));
+    PersistentState before = cluster.durableStates.getOrDefault(node, latest);
     durable = latest;
     if (latest.state().promised() < before.state().promised()
         || latest.lastSlot() < before.lastSlot()
-        || !before.state().accepted().stream().allMatch(this::has)) {
+        || !before.state().accepted().stream().allMatch(this::isDurable)) {
       throw new InvariantViolationException(
           ServerInvariant.STABLE_STORAGE,
           "%s starts with %s, although it had %s on its disk"
@@ -58,7 +58,7 @@ final class PaxosInvariants extends WatchedIncarnation {
               .withTerms(latest.state().promised(), before.state().promised()),
           cluster.promises(latest.state().promised(), before.state().promised()));
     }
-    boot.log().forEach(this::learnt);
+    boot.log().forEach(this::onLearned);
     coveragePoints =
         new PaxosCoveragePoints(latest.state().term(), point -> machine.reached(point.text));
   }
@@ -67,21 +67,21 @@ final class PaxosInvariants extends WatchedIncarnation {
     return entries.isEmpty() ? before : entries.getLast().index();
   }
 
-  private static String describe(Written written) {
+  private static String describe(PersistentState written) {
     return "promise %d, %d slots learnt and %d more accepted"
         .formatted(
             written.state().promised(), written.lastSlot(), written.state().accepted().size());
   }
 
-  private boolean has(Proposal<Entry> proposal) {
-    return has(proposal.value().index(), proposal.number());
+  private boolean isDurable(Proposal<Entry> proposal) {
+    return isDurable(proposal.value().index(), proposal.number());
   }
 
   /**
    * Returns whether the durable state has {@code slot} as learned, or as accepted under {@code
    * number} or a higher one.
    */
-  private boolean has(long slot, long number) {
+  private boolean isDurable(long slot, long number) {
     if (slot <= durable.lastSlot()) {
       return true;
     }
@@ -94,81 +94,83 @@ final class PaxosInvariants extends WatchedIncarnation {
   }
 
   @Override
-  void takes(List<Input> inputs, ConsensusStatus status) {
-    coveragePoints.takes(inputs, status);
+  void beforeStep(List<Input> inputs, ConsensusStatus status) {
+    coveragePoints.beforeStep(inputs, status);
   }
 
   @Override
-  void stepped(Step step) {
-    coveragePoints.stepped(step);
+  void afterStep(Step step) {
+    coveragePoints.afterStep(step);
     for (Effect effect : step.effects()) {
       switch (effect) {
-        case Effect.Persist persist -> written(persist);
-        case Effect.Apply(Entry entry, var unused) -> learnt(entry);
+        case Effect.Persist persist -> onPersist(persist);
+        case Effect.Apply(Entry entry, var unused) -> onLearned(entry);
         default -> {}
       }
     }
   }
 
-  private void written(Effect.Persist persist) {
+  private void onPersist(Effect.Persist persist) {
     PaxosState state = persist.state() == null ? latest.state() : (PaxosState) persist.state();
     long before = persist.snapshot() == null ? latest.lastSlot() : persist.snapshot().index();
-    latest = new Written(state, lastSlot(persist.entries(), before));
+    latest = new PersistentState(state, lastSlot(persist.entries(), before));
   }
 
-  private void learnt(Entry entry) {
+  private void onLearned(Entry entry) {
     lastTerm = entry.term();
-    cluster.learns(node, entry);
+    cluster.checkLearned(node, entry);
   }
 
   @Override
-  Runnable syncs() {
-    Written syncing = latest;
+  Runnable onSyncStart() {
+    PersistentState syncing = latest;
     return () -> {
       durable = syncing;
-      cluster.disks.put(node, syncing);
+      cluster.durableStates.put(node, syncing);
       for (Proposal<Entry> accepted : syncing.state().accepted()) {
-        cluster.accepted(node, accepted, majority);
+        cluster.recordAcceptance(node, accepted, majority);
       }
     };
   }
 
   @Override
-  void sent(NodeId to, Message message) {
+  void onSend(NodeId to, Message message) {
     switch (message) {
       case MultiPaxosMessage.Prepare prepare -> {
-        PaxosEvent.Asked prepareEvent =
-            new PaxosEvent.Asked(machine.worldNanos(), node, prepare.number(), prepare.firstSlot());
+        PaxosEvent.SentPrepare prepareEvent =
+            new PaxosEvent.SentPrepare(
+                machine.trueTimeNanos(), node, prepare.number(), prepare.firstSlot());
         machine.report(() -> prepareEvent);
-        proposes(prepare.number());
-        promises(
+        checkUniqueProposer(prepare.number());
+        checkPromise(
             prepare.number(), prepareEvent); // A prepare request is also a promise by its sender.
       }
       case MultiPaxosMessage.Promise promise -> {
-        PaxosEvent.Promised promises =
+        PaxosEvent.Promised promiseEvent =
             new PaxosEvent.Promised(
-                machine.worldNanos(),
+                machine.trueTimeNanos(),
                 node,
                 promise.number(),
                 to.name(),
                 promise.accepted().stream().map(PaxosInvariants::toEventProposal).toList());
-        machine.report(() -> promises);
-        promises(promise.number(), promises);
+        machine.report(() -> promiseEvent);
+        checkPromise(promise.number(), promiseEvent);
       }
       case MultiPaxosMessage.Accept request -> {
-        proposes(request.number());
-        cluster.leads(node, request.number(), majority);
+        checkUniqueProposer(request.number());
+        cluster.checkMajorityPromised(node, request.number(), majority);
         for (Entry entry : request.entries()) {
           emit((nanos, self) ->
               new PaxosEvent.Proposed(nanos, self, request.number(), LogEntry.of(entry)));
-          cluster.proposes(node, request.number(), entry);
+          cluster.recordProposal(node, request.number(), entry);
         }
       }
-      case MultiPaxosMessage.Accepted answer -> accepts(answer);
+      case MultiPaxosMessage.Accepted response -> checkAccepted(response);
       case MultiPaxosMessage.ForwardProposal(long number, var command) ->
-          forwards(to, number, command);
-      case MultiPaxosMessage.ReadResponse answer ->
-          emit((nanos, self) -> new PaxosEvent.AllowedRead(nanos, self, to.name(), answer.slot()));
+          emitForwarded(to, number, command);
+      case MultiPaxosMessage.ReadResponse response ->
+          emit(
+              (nanos, self) -> new PaxosEvent.AllowedRead(nanos, self, to.name(), response.slot()));
       default -> {}
     }
   }
@@ -177,11 +179,11 @@ final class PaxosInvariants extends WatchedIncarnation {
     return new PaxosEvent.Proposal(accepted.number(), LogEntry.of(accepted.value()));
   }
 
-  private void proposes(long number) {
-    machine.hold(ServerInvariant.ONE_PROPOSER, new Numbered("number", number), node);
+  private void checkUniqueProposer(long number) {
+    machine.hold(ServerInvariant.ONE_PROPOSER, new NumberedSubject("number", number), node);
   }
 
-  private void promises(long number, NodeEvent promise) {
+  private void checkPromise(long number, NodeEvent promise) {
     if (durable.state().promised() < number) {
       throw new InvariantViolationException(
           ServerInvariant.STABLE_STORAGE,
@@ -189,26 +191,26 @@ final class PaxosInvariants extends WatchedIncarnation {
           About.NOTHING.withNodes(node).withTerms(number, durable.state().promised()),
           List.of(promise));
     }
-    cluster.promised(number, promise);
+    cluster.recordPromise(number, promise);
   }
 
-  private void accepts(MultiPaxosMessage.Accepted answer) {
-    for (long slot : answer.slots()) {
-      emit((nanos, self) -> new PaxosEvent.Accepted(nanos, self, answer.number(), slot));
+  private void checkAccepted(MultiPaxosMessage.Accepted response) {
+    for (long slot : response.slots()) {
+      emit((nanos, self) -> new PaxosEvent.Accepted(nanos, self, response.number(), slot));
     }
-    cluster.accepts(node, answer.number());
-    for (long slot : answer.slots()) {
+    cluster.checkAccept(node, response.number());
+    for (long slot : response.slots()) {
       // Once a value is chosen, a further acceptance need not be durable.
-      if (!cluster.isChosen(slot) && !has(slot, answer.number())) {
+      if (!cluster.isChosen(slot) && !isDurable(slot, response.number())) {
         throw new InvariantViolationException(
             ServerInvariant.STABLE_STORAGE,
             "%s accepts in slot %d under %d, and has %s on its disk"
-                .formatted(node, slot, answer.number(), describe(durable)),
+                .formatted(node, slot, response.number(), describe(durable)),
             About.NOTHING
                 .withNodes(node)
-                .withTerms(answer.number(), durable.state().promised())
+                .withTerms(response.number(), durable.state().promised())
                 .withEntries(slot),
-            cluster.promises(answer.number(), durable.state().promised()));
+            cluster.promises(response.number(), durable.state().promised()));
       }
     }
   }
@@ -220,7 +222,7 @@ final class PaxosInvariants extends WatchedIncarnation {
 
   /** Returns false, because each node has its own set of proposal numbers. */
   @Override
-  boolean takesNextTerm() {
+  boolean hasConsecutiveTerms() {
     return false;
   }
 }

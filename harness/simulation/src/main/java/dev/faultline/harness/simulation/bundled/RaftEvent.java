@@ -39,17 +39,24 @@ public sealed interface RaftEvent extends NodeEvent {
   /**
    * The node voted for a candidate, which may be itself.
    *
-   * @param own the end of its log when it decided
-   * @param candidates the end of the candidate's log when it requested the vote
+   * @param voterLogEnd the end of its log when it decided
+   * @param candidateLogEnd the end of the candidate's log when it requested the vote
    */
-  record Voted(long nanos, String node, long term, String candidate, LogEnd own, LogEnd candidates)
+  record Voted(
+      long nanos,
+      String node,
+      long term,
+      String candidate,
+      LogEnd voterLogEnd,
+      LogEnd candidateLogEnd)
       implements RaftEvent {}
 
   /** The node granted a candidate its pre-vote for {@code term}. */
   record PreVoted(long nanos, String node, long term, String candidate) implements RaftEvent {}
 
   /** The node became leader of a term with the votes of {@code voters}. */
-  record Led(long nanos, String node, long term, List<String> voters) implements RaftEvent {}
+  record BecameLeader(long nanos, String node, long term, List<String> voters)
+      implements RaftEvent {}
 
   /** The node appended an entry to its log. */
   record Appended(long nanos, String node, LogEntry entry) implements RaftEvent {}
@@ -59,15 +66,15 @@ public sealed interface RaftEvent extends NodeEvent {
    *
    * @param leader the leader that it follows, or null if it knows none
    */
-  record Cut(long nanos, String node, List<LogEntry> lost, @Nullable String leader)
+  record Truncated(long nanos, String node, List<LogEntry> lost, @Nullable String leader)
       implements RaftEvent {}
 
   /**
    * The node committed entries as leader.
    *
-   * @param holders the nodes that have stored them durably
+   * @param storedOn the nodes that have stored them durably
    */
-  record Committed(long nanos, String node, List<LogEntry> entries, List<String> holders)
+  record Committed(long nanos, String node, List<LogEntry> entries, List<String> storedOn)
       implements RaftEvent {}
 
   /**
@@ -76,16 +83,18 @@ public sealed interface RaftEvent extends NodeEvent {
    * @param index the entry that introduced it, or 0 for the initial configuration
    * @param members the members' names, with non-voters marked
    */
-  record HasMembers(long nanos, String node, long index, String members) implements RaftEvent {}
+  record MembershipChanged(long nanos, String node, long index, String members)
+      implements RaftEvent {}
 
   /** The node, as leader, received a request to remove itself. */
-  record AskedToLeave(long nanos, String node) implements RaftEvent {}
+  record SelfRemovalRequested(long nanos, String node) implements RaftEvent {}
 
   /** The node asked {@code leader} for a read index. */
-  record AskedRead(long nanos, String node, String leader, long token) implements RaftEvent {}
+  record RequestedReadIndex(long nanos, String node, String leader, long token)
+      implements RaftEvent {}
 
   /** The node acknowledged a command to a client before applying it. */
-  record AnsweredEarly(long nanos, String node, LogEntry entry) implements RaftEvent {}
+  record AcknowledgedEarly(long nanos, String node, LogEntry entry) implements RaftEvent {}
 
   /**
    * The node, as leader, sent a read index that allows another node to serve a read.

@@ -4,12 +4,12 @@ import dev.faultline.checkers.About;
 import dev.faultline.harness.simulation.bundled.RaftEvent.LogEnd;
 import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
-import dev.faultline.harness.system.Promise;
+import dev.faultline.harness.system.SafetyInvariant;
 import dev.faultline.harness.system.SimulatedMachine;
 import dev.faultline.raft.consensus.BootState;
 import dev.faultline.raft.consensus.BootState.Snapshot;
 import dev.faultline.raft.consensus.Configuration;
-import dev.faultline.raft.consensus.Configuration.Standing;
+import dev.faultline.raft.consensus.Configuration.MemberType;
 import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
 import dev.faultline.raft.consensus.Consensus.Effect;
 import dev.faultline.raft.consensus.Consensus.Input;
@@ -31,31 +31,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks one incarnation of a Raft node against the safety invariants of the Raft paper. A {@link
- * LogCopy} models the node's log, term and vote, and {@link ClusterLogs} and {@link Ballots} hold
- * the cluster-wide state. Invariant checks, coverage points and traces all use these models.
+ * RaftLogModel} models the node's log, term and vote, and {@link ClusterLogs} and {@link
+ * VoteLedger} hold the cluster-wide state. Invariant checks, coverage points and traces all use
+ * these models.
  */
-final class RaftInvariants extends WatchedIncarnation {
+final class RaftInvariants extends IncarnationObserver {
 
-  private final Configuration firstMembers;
+  private final Configuration initialMembers;
 
   /** The configuration that this incarnation knows before its log contains one. */
-  private Configuration reportedMembers;
+  private Configuration bootMembers;
 
   private final ClusterLogs cluster;
-  private final Ballots ballots;
-  private final ReadWitnesses reads;
-  private LogCopy log;
+  private final VoteLedger voteLedger;
+  private final ReadIndexTracker reads;
+  private RaftLogModel log;
   private RaftCoveragePoints coveragePoints;
-  private List<Entry> latest = List.of();
+  private List<Entry> lastWrittenEntries = List.of();
 
   private final RaftLivenessChecks livenessChecks;
-  private final FollowerLivenessChecks asFollower;
+  private final FollowerLivenessChecks followerChecks;
 
   /** The last term in which this incarnation sent append requests as leader. */
   private long reportedTerm;
 
   /** The end of the log when the node decided on its last vote. */
-  private LogEnd votedWith = new LogEnd(0, 0);
+  private LogEnd logEndAtVote = new LogEnd(0, 0);
 
   private boolean sendsSnapshot;
 
@@ -64,22 +65,22 @@ final class RaftInvariants extends WatchedIncarnation {
 
   RaftInvariants(SimulatedMachine machine, Duration electionTimeout) {
     super(machine);
-    this.firstMembers = new Configuration(machine.nodes().stream().map(NodeId::new).toList());
-    this.reportedMembers = firstMembers;
+    this.initialMembers = new Configuration(machine.nodes().stream().map(NodeId::new).toList());
+    this.bootMembers = initialMembers;
     this.cluster = machine.shared(ClusterLogs.class, ClusterLogs::new);
-    this.ballots = machine.shared(Ballots.class, Ballots::new);
+    this.voteLedger = machine.shared(VoteLedger.class, VoteLedger::new);
     if (hasNewDisk) {
-      cluster.replaced(node);
+      cluster.onDiskReplaced(node);
     }
-    this.reads = new ReadWitnesses(new NodeId(node));
+    this.reads = new ReadIndexTracker(new NodeId(node));
     this.livenessChecks = new RaftLivenessChecks(node, electionTimeout, cluster, reads);
-    this.asFollower = new FollowerLivenessChecks(node, cluster);
-    BootState nothing = new BootState(HardState.INITIAL, null, List.of(), 0);
-    this.log = new LogCopy(nothing, new LogCopy.Entries());
-    this.coveragePoints = new RaftCoveragePoints(nothing, log, log, unused -> {});
+    this.followerChecks = new FollowerLivenessChecks(node, cluster);
+    BootState emptyState = new BootState(HardState.INITIAL, null, List.of(), 0);
+    this.log = new RaftLogModel(emptyState, new RaftLogModel.Entries());
+    this.coveragePoints = new RaftCoveragePoints(emptyState, log, log, unused -> {});
   }
 
-  private record Ballot(String voter, long term) implements Promise.Matter {
+  private record Ballot(String voter, long term) implements SafetyInvariant.Subject {
     @Override
     public About about() {
       return About.NOTHING.withNodes(voter).withTerms(term);
@@ -98,29 +99,30 @@ final class RaftInvariants extends WatchedIncarnation {
 
   /** Checks that the recovered state includes everything that was durable before the restart. */
   @Override
-  void begins(BootState boot) {
-    reportedMembers = boot.isNewcomer() ? Configuration.UNKNOWN : firstMembers;
-    LogCopy.Entries committed = committed(boot.snapshot());
-    log = new LogCopy(boot, committed);
-    if (boot.snapshot() != null && !log.entries.agreesWith(committed, boot.snapshot().index())) {
+  void onRecover(BootState boot) {
+    bootMembers = boot.joinedExistingCluster() ? Configuration.UNKNOWN : initialMembers;
+    RaftLogModel.Entries committed = committedEntries(boot.snapshot());
+    log = new RaftLogModel(boot, committed);
+    if (boot.snapshot() != null && !log.entries.matchesUpTo(committed, boot.snapshot().index())) {
       throw new InvariantViolationException(
           ServerInvariant.COMMITTED_SNAPSHOT,
           "%s starts with a %s that does not match its log".formatted(node, boot.snapshot()),
           About.NOTHING.withNodes(node).withEntries(boot.snapshot().index()));
     }
-    LogCopy before = cluster.begin(node, log);
-    log.follows(before);
+    RaftLogModel before = cluster.register(node, log);
+    log.inheritFrom(before);
     emit((nanos, self) ->
-        new IncarnationEvent.Found(
+        new IncarnationEvent.Recovered(
             nanos,
             self,
             boot.snapshot() == null ? 0 : boot.snapshot().index(),
             LogEntry.of(
-                before.entriesFrom(log.entries.agreement(before.entries, Long.MAX_VALUE) + 1)),
+                before.entriesFrom(
+                    log.entries.commonPrefixLength(before.entries, Long.MAX_VALUE) + 1)),
             boot.incarnation()));
-    if (!log.entries.agreesWith(before.entries, before.durableIndex())
-        || !stands(before.durableState(), log.durableState())
-        || !before.mayHaveLeft(log)) {
+    if (!log.entries.matchesUpTo(before.entries, before.durableIndex())
+        || !preservesVote(before.durableState(), log.durableState())
+        || !before.isValidRecovery(log)) {
       throw new InvariantViolationException(
           ServerInvariant.PERSISTENT_STATE,
           "%s starts with %s and %d entries, although it had %s and %d on its disk"
@@ -131,30 +133,30 @@ final class RaftInvariants extends WatchedIncarnation {
                   describe(before.durableState()),
                   before.durableIndex()),
           About.NOTHING.withNodes(node).withTerms(before.durableState().term()),
-          ballots.votesOf(node, before.durableState().term()));
+          voteLedger.votesOf(node, before.durableState().term()));
     }
-    if (!boot.log().isEmpty() && boot.log().getFirst().index() <= before.forgotten()) {
+    if (!boot.log().isEmpty() && boot.log().getFirst().index() <= before.durablyDeletedIndex()) {
       throw new InvariantViolationException(
           ServerInvariant.LOG_COMPACTION,
           "%s starts with entry %d, although it had compacted its log up to entry %d"
-              .formatted(node, boot.log().getFirst().index(), before.forgotten()),
+              .formatted(node, boot.log().getFirst().index(), before.durablyDeletedIndex()),
           About.NOTHING
               .withNodes(node)
-              .withEntries(boot.log().getFirst().index(), before.forgotten()));
+              .withEntries(boot.log().getFirst().index(), before.durablyDeletedIndex()));
     }
     coveragePoints =
         new RaftCoveragePoints(boot, log, before, point -> machine.reached(point.text));
   }
 
-  private LogCopy.Entries committed(@Nullable Snapshot snapshot) {
-    return cluster.committed(node, snapshot == null ? 0 : snapshot.index());
+  private RaftLogModel.Entries committedEntries(@Nullable Snapshot snapshot) {
+    return cluster.checkSnapshotCommitted(node, snapshot == null ? 0 : snapshot.index());
   }
 
-  /** Returns whether {@code now} preserves the vote in {@code given}, or has a later term. */
-  private static boolean stands(HardState given, HardState now) {
-    return now.term() > given.term()
-        || (now.term() == given.term()
-            && (given.votedFor() == null || given.votedFor().equals(now.votedFor())));
+  /** Returns whether {@code current} preserves the vote in {@code earlier}, or has a later term. */
+  private static boolean preservesVote(HardState earlier, HardState current) {
+    return current.term() > earlier.term()
+        || (current.term() == earlier.term()
+            && (earlier.votedFor() == null || earlier.votedFor().equals(current.votedFor())));
   }
 
   private static String describe(HardState state) {
@@ -162,12 +164,12 @@ final class RaftInvariants extends WatchedIncarnation {
   }
 
   @Override
-  void takes(List<Input> inputs, ConsensusStatus status) {
-    coveragePoints.takes(inputs, status);
+  void beforeStep(List<Input> inputs, ConsensusStatus status) {
+    coveragePoints.beforeStep(inputs, status);
   }
 
   private Configuration members() {
-    return log.entries.members(firstMembers);
+    return log.entries.members(initialMembers);
   }
 
   /**
@@ -176,43 +178,43 @@ final class RaftInvariants extends WatchedIncarnation {
    * against the new one, which it adopts first.
    */
   @Override
-  void stepped(Step step) {
+  void afterStep(Step step) {
     Configuration members = members();
-    coveragePoints.stepped(step);
-    asFollower.stepped(step, log, log.entries.members(reportedMembers));
+    coveragePoints.afterStep(step);
+    followerChecks.checkStep(step, log, log.entries.members(bootMembers));
     ConsensusStatus status = step.after();
     boolean keepsLeading = step.before().role() == Role.LEADER && status.role() == Role.LEADER;
-    step.inputs().forEach(input -> took(input, keepsLeading));
+    step.inputs().forEach(input -> onInput(input, keepsLeading));
     sendsSnapshot = false;
     for (Effect effect : step.effects()) {
       switch (effect) {
-        case Effect.Persist persist -> written(persist, status);
+        case Effect.Persist persist -> onPersist(persist, status);
         case Effect.ReadReady(long token, long index) -> {
-          ReadWitnesses.Served read = reads.serve(token, members);
-          boolean leads = status.role() == Role.LEADER;
+          ReadIndexTracker.ServedRead read = reads.serve(token, members);
+          boolean isLeader = status.role() == Role.LEADER;
           emit((nanos, self) ->
               new IncarnationEvent.ServedRead(
-                  nanos, self, leads, status.term(), index, read.confirmed()));
-          isCurrent(read, index);
+                  nanos, self, isLeader, status.term(), index, read.confirmed()));
+          checkReadFreshness(read, index);
         }
-        case Effect.ReadDropped(long token) -> reads.answers(new NodeId(node), token);
-        case Effect.Send(NodeId to, RaftMessage.ReadIndexResponse answer) -> {
+        case Effect.ReadDropped(long token) -> reads.markAnswered(new NodeId(node), token);
+        case Effect.Send(NodeId to, RaftMessage.ReadIndexResponse response) -> {
           emit((nanos, self) ->
               new RaftEvent.AllowedRead(
                   nanos,
                   self,
                   to.name(),
-                  answer.token(),
-                  answer.index(),
-                  reads.isConfirmed(to, answer.token(), members)));
-          reads.answers(to, answer.token());
+                  response.token(),
+                  response.index(),
+                  reads.isConfirmed(to, response.token(), members)));
+          reads.markAnswered(to, response.token());
         }
         case Effect.SendSnapshot unused -> sendsSnapshot = true;
         default -> {}
       }
     }
     emitMembers();
-    knows(status, status.members() != step.before().members());
+    checkMembership(status, status.members() != step.before().members());
     if (status.commitIndex() < step.before().commitIndex()) {
       throw new InvariantViolationException(
           ServerInvariant.COMMITTED_STAYS,
@@ -223,22 +225,23 @@ final class RaftInvariants extends WatchedIncarnation {
               .withEntries(status.commitIndex(), step.before().commitIndex()));
     }
     if (status.role() == Role.LEADER) {
-      leads(status.term(), step, members);
+      checkLeaderStep(status.term(), step, members);
     }
     if (status.commitIndex() > log.committedIndex()) {
       ConsensusStatus before = step.before();
       boolean steppedDown = before.role() == Role.LEADER && before.term() == status.term();
-      boolean led = steppedDown || status.role() == Role.LEADER;
-      commits(status, led, led ? members : members());
+      boolean wasLeader = steppedDown || status.role() == Role.LEADER;
+      checkCommit(status, wasLeader, wasLeader ? members : members());
     }
   }
 
   private void emitMembers() {
-    Configuration now = log.entries.members(reportedMembers);
-    if (now.index() != reportedMembersIndex) {
-      reportedMembersIndex = now.index();
+    Configuration current = log.entries.members(bootMembers);
+    if (current.index() != reportedMembersIndex) {
+      reportedMembersIndex = current.index();
       emit((nanos, self) ->
-          new RaftEvent.HasMembers(nanos, self, now.index(), LogEntry.describe(now.members())));
+          new RaftEvent.MembershipChanged(
+              nanos, self, current.index(), LogEntry.describe(current.members())));
     }
   }
 
@@ -246,7 +249,7 @@ final class RaftInvariants extends WatchedIncarnation {
    * Checks that a confirmed read includes all earlier commits. Clients detect an unconfirmed read
    * themselves if it is stale.
    */
-  private void isCurrent(ReadWitnesses.Served read, long index) {
+  private void checkReadFreshness(ReadIndexTracker.ServedRead read, long index) {
     if (read.confirmed() && index < read.committedIndex()) {
       throw new InvariantViolationException(
           ServerInvariant.READS_ARE_CURRENT,
@@ -261,10 +264,10 @@ final class RaftInvariants extends WatchedIncarnation {
    * Checks that the membership that a node reports matches the last configuration that it has
    * applied.
    */
-  private void knows(ConsensusStatus status, boolean areNews) {
-    Configuration members = log.entries.membersAt(status.appliedIndex(), reportedMembers);
+  private void checkMembership(ConsensusStatus status, boolean hasChanged) {
+    Configuration members = log.entries.membersAt(status.appliedIndex(), bootMembers);
     if (status.members().index() != members.index()
-        || (areNews
+        || (hasChanged
             && !List.copyOf(status.members().members()).equals(List.copyOf(members.members())))) {
       throw new InvariantViolationException(
           ServerInvariant.MEMBERS_OF_LOG,
@@ -273,13 +276,13 @@ final class RaftInvariants extends WatchedIncarnation {
                   node,
                   members.index(),
                   describe(members),
-                  origin(status.members()),
+                  describeOrigin(status.members()),
                   describe(status.members())),
           About.NOTHING.withNodes(node).withEntries(members.index()));
     }
   }
 
-  private static String origin(Configuration members) {
+  private static String describeOrigin(Configuration members) {
     return members.index() == 0 ? "the initial members" : "those of entry " + members.index();
   }
 
@@ -288,29 +291,29 @@ final class RaftInvariants extends WatchedIncarnation {
         .map(member ->
             member.node().name()
                 + (member.since() == 0 ? "" : " (added by entry " + member.since() + ")")
-                + (member.standing() == Standing.VOTER ? "" : " without a vote"))
+                + (member.type() == MemberType.VOTER ? "" : " without a vote"))
         .collect(Collectors.joining(", "));
   }
 
-  private void took(Input input, boolean leads) {
-    reads.takes(input, leads, cluster.committedIndex());
+  private void onInput(Input input, boolean isLeader) {
+    reads.onInput(input, isLeader, cluster.committedIndex());
     if (input instanceof Input.Compact(long index, long unused)) {
-      log.writesSnapshot(false);
-      log.givesUp(index);
-    } else if (leads && input instanceof Input.Propose propose) {
+      log.writingSnapshot(false);
+      log.recordCompaction(index);
+    } else if (isLeader && input instanceof Input.Propose propose) {
       emitIfRemoval(propose.command());
-    } else if (leads
+    } else if (isLeader
         && input instanceof Input.Receive(var unused, RaftMessage.ForwardProposal forwarded)) {
       emitIfRemoval(forwarded.command().command());
     }
   }
 
   private void emitIfRemoval(byte[] command) {
-    if (MemberChange.isIn(command)) {
+    if (MemberChange.isMemberChange(command)) {
       MemberChange requested = MemberChange.read(command);
       if (requested.action() == MemberChange.Action.REMOVE
           && requested.member().node().name().equals(node)) {
-        emit(RaftEvent.AskedToLeave::new);
+        emit(RaftEvent.SelfRemovalRequested::new);
       }
     }
   }
@@ -320,9 +323,9 @@ final class RaftInvariants extends WatchedIncarnation {
    * being written to the node's own disk.
    */
   @Override
-  void made(Snapshot snapshot) {
+  void onSnapshot(Snapshot snapshot) {
     if (!sendsSnapshot) {
-      log.writesSnapshot(true);
+      log.writingSnapshot(true);
     }
     long term = log.entries.termAt(snapshot.index());
     if (snapshot.term() != term) {
@@ -336,7 +339,7 @@ final class RaftInvariants extends WatchedIncarnation {
               .withTerms(snapshot.term(), term));
     }
     Configuration stored = Remembered.of(snapshot, true).configuration();
-    Configuration members = log.entries.membersAt(snapshot.index(), firstMembers);
+    Configuration members = log.entries.membersAt(snapshot.index(), initialMembers);
     if (stored.index() != members.index()) {
       throw new InvariantViolationException(
           ServerInvariant.SAME_SNAPSHOT,
@@ -351,12 +354,12 @@ final class RaftInvariants extends WatchedIncarnation {
    * if it has since stepped down. It also does if it is the first to know, like a follower that
    * forms a majority with the leader.
    */
-  private void commits(ConsensusStatus status, boolean led, Configuration members) {
+  private void checkCommit(ConsensusStatus status, boolean wasLeader, Configuration members) {
     long before = log.committedIndex();
     long commitIndex = status.commitIndex();
-    log.committed(commitIndex);
-    if (!led && cluster.isCommitted(commitIndex)) {
-      cluster.learns(node, commitIndex);
+    log.setCommittedIndex(commitIndex);
+    if (!wasLeader && cluster.isCommitted(commitIndex)) {
+      cluster.checkCommitted(node, commitIndex);
       return;
     }
     emit((nanos, self) ->
@@ -364,20 +367,21 @@ final class RaftInvariants extends WatchedIncarnation {
             nanos,
             self,
             LogEntry.of(log.entries.range(before + 1, commitIndex)),
-            cluster.holders(self, commitIndex)));
-    cluster.commits(node, status.term(), commitIndex, members);
+            cluster.nodesStoring(self, commitIndex)));
+    cluster.recordCommit(node, status.term(), commitIndex, members);
   }
 
-  private void leads(long term, Step step, Configuration members) {
-    if (livenessChecks.ledTerm() != term) {
-      emit((nanos, self) -> new RaftEvent.Led(nanos, self, term, ballots.voters(self, term)));
-      ballots.elected(node, term, members);
-      cluster.elected(node, term);
+  private void checkLeaderStep(long term, Step step, Configuration members) {
+    if (livenessChecks.leaderTerm() != term) {
+      emit((nanos, self) ->
+          new RaftEvent.BecameLeader(nanos, self, term, voteLedger.voters(self, term)));
+      voteLedger.checkElection(node, term, members);
+      cluster.checkLeaderCompleteness(node, term);
     }
-    livenessChecks.leads(step, log, members);
+    livenessChecks.checkLeaderStep(step, log, members);
   }
 
-  private void written(Effect.Persist persist, ConsensusStatus status) {
+  private void onPersist(Effect.Persist persist, ConsensusStatus status) {
     NodeId leader = status.leader();
     long lastChange = members().index();
     Snapshot snapshot = persist.snapshot();
@@ -389,23 +393,23 @@ final class RaftInvariants extends WatchedIncarnation {
           About.NOTHING.withNodes(node).withEntries(snapshot.index(), log.committedIndex()));
     }
     if (persist.state() instanceof HardState state && state.votedFor() != null) {
-      votedWith = new LogEnd(log.lastTerm(), log.lastIndex());
+      logEndAtVote = new LogEnd(log.lastTerm(), log.lastIndex());
     }
-    latest = persist.entries();
-    if (!latest.isEmpty() && latest.getFirst().index() <= log.lastIndex()) {
+    lastWrittenEntries = persist.entries();
+    if (!lastWrittenEntries.isEmpty() && lastWrittenEntries.getFirst().index() <= log.lastIndex()) {
       emit((nanos, self) ->
-          new RaftEvent.Cut(
+          new RaftEvent.Truncated(
               nanos,
               self,
-              LogEntry.of(log.entriesFrom(latest.getFirst().index())),
+              LogEntry.of(log.entriesFrom(lastWrittenEntries.getFirst().index())),
               leader == null ? null : leader.name()));
     }
-    log.write(persist, committed(snapshot));
-    long termBegins = log.termBegins(status.term());
-    boolean changes = members().index() > lastChange && members().index() >= termBegins;
+    log.write(persist, committedEntries(snapshot));
+    long termStartIndex = log.termStartIndex(status.term());
+    boolean changesMembers = members().index() > lastChange && members().index() >= termStartIndex;
     if (status.role() == Role.LEADER
-        && changes
-        && status.commitIndex() < Math.max(lastChange, termBegins)) {
+        && changesMembers
+        && status.commitIndex() < Math.max(lastChange, termStartIndex)) {
       throw new InvariantViolationException(
           ServerInvariant.ONE_MEMBER_CHANGE,
           "%s changes members with entry %d of term %d, and has committed entry %d"
@@ -415,73 +419,76 @@ final class RaftInvariants extends WatchedIncarnation {
               .withTerms(status.term())
               .withEntries(members().index(), status.commitIndex()));
     }
-    for (Entry entry : latest) {
+    for (Entry entry : lastWrittenEntries) {
       emit((nanos, self) -> new RaftEvent.Appended(nanos, self, LogEntry.of(entry)));
-      cluster.logged(node, entry.index(), entry.term(), log.entries.hash(entry.index()));
+      cluster.recordAppend(node, entry.index(), entry.term(), log.entries.hash(entry.index()));
     }
   }
 
   @Override
-  void answeredEarly(byte[] command) {
-    for (Entry entry : latest) {
+  void onEarlyAck(byte[] command) {
+    for (Entry entry : lastWrittenEntries) {
       if (entry.payload() instanceof Payload.Command(var unused, byte[] logged)
           && Arrays.equals(logged, command)) {
-        emit((nanos, self) -> new RaftEvent.AnsweredEarly(nanos, self, LogEntry.of(entry)));
-        cluster.answeredEarly(node, entry.index(), entry.term());
+        emit((nanos, self) -> new RaftEvent.AcknowledgedEarly(nanos, self, LogEntry.of(entry)));
+        cluster.recordEarlyAck(node, entry.index(), entry.term());
       }
     }
   }
 
   @Override
-  Runnable syncs() {
-    log.syncBegins();
-    return log::syncEnds;
+  Runnable onSyncStart() {
+    log.onSyncStart();
+    return log::onSyncEnd;
   }
 
   @Override
-  void sent(NodeId to, Message message) {
+  void onSend(NodeId to, Message message) {
     switch (message) {
       case RaftMessage.VoteRequest request when !request.preVote() -> {
-        ballots.stands(node, request.term(), LogEnd.of(request), members());
-        vote(request, new NodeId(node));
+        voteLedger.recordCandidacy(node, request.term(), LogEnd.of(request), members());
+        checkVote(request, new NodeId(node));
       }
-      case RaftMessage.VoteResponse answer when answer.granted() && answer.preVote() -> {
-        RaftEvent.PreVoted would =
-            new RaftEvent.PreVoted(machine.worldNanos(), node, answer.term(), to.name());
-        machine.report(() -> would);
-        ballots.preVoted(would);
+      case RaftMessage.VoteResponse response when response.granted() && response.preVote() -> {
+        RaftEvent.PreVoted preVote =
+            new RaftEvent.PreVoted(machine.trueTimeNanos(), node, response.term(), to.name());
+        machine.report(() -> preVote);
+        voteLedger.recordPreVote(preVote);
       }
-      case RaftMessage.VoteResponse answer when answer.granted() -> vote(answer, to);
+      case RaftMessage.VoteResponse response when response.granted() -> checkVote(response, to);
       case RaftMessage.AppendRequest request -> {
-        reads.leads(request, log.lastIndex());
-        livenessChecks.sentAppend(to);
+        reads.onAppendSent(request, log.lastIndex());
+        livenessChecks.onAppendSent(to);
         // Once per term is enough, and these are the most common messages.
         if (request.term() != reportedTerm) {
           reportedTerm = request.term();
-          machine.hold(ServerInvariant.ELECTION_SAFETY, new Numbered("term", reportedTerm), node);
+          machine.hold(
+              ServerInvariant.ELECTION_SAFETY, new NumberedSubject("term", reportedTerm), node);
         }
       }
-      case RaftMessage.AppendResponse answer when answer.accepted() -> acknowledge(answer);
-      case RaftMessage.ForwardProposal(long term, var command) -> forwards(to, term, command);
+      case RaftMessage.AppendResponse response when response.accepted() ->
+          checkAcknowledgement(response);
+      case RaftMessage.ForwardProposal(long term, var command) -> emitForwarded(to, term, command);
       case RaftMessage.ReadIndexRequest request ->
-          emit((nanos, self) -> new RaftEvent.AskedRead(nanos, self, to.name(), request.token()));
-      case SnapshotMessage.Part unused -> livenessChecks.sentSnapshot(to);
+          emit((nanos, self) ->
+              new RaftEvent.RequestedReadIndex(nanos, self, to.name(), request.token()));
+      case SnapshotMessage.Part unused -> livenessChecks.onSnapshotSent(to);
       default -> {}
     }
   }
 
-  private void vote(RaftMessage message, NodeId candidate) {
+  private void checkVote(RaftMessage message, NodeId candidate) {
     RaftEvent.Voted vote =
         new RaftEvent.Voted(
-            machine.worldNanos(),
+            machine.trueTimeNanos(),
             node,
             message.term(),
             candidate.name(),
-            votedWith,
-            ballots.end(candidate.name(), message.term()));
+            logEndAtVote,
+            voteLedger.candidateLogEnd(candidate.name(), message.term()));
     machine.report(() -> vote);
-    ballots.voted(vote);
-    List<NodeEvent> votes = ballots.votesOf(node, message.term());
+    voteLedger.recordVote(vote);
+    List<NodeEvent> votes = voteLedger.votesOf(node, message.term());
     if (votes.size() > 1) {
       throw new InvariantViolationException(
           ServerInvariant.ONE_VOTE,
@@ -491,7 +498,7 @@ final class RaftInvariants extends WatchedIncarnation {
           votes);
     }
     machine.hold(ServerInvariant.ONE_VOTE, new Ballot(node, message.term()), candidate.name());
-    if (!stands(new HardState(message.term(), candidate), log.durableState())) {
+    if (!preservesVote(new HardState(message.term(), candidate), log.durableState())) {
       throw new InvariantViolationException(
           ServerInvariant.PERSISTENT_STATE,
           "%s votes for %s in term %d, and has %s on its disk"
@@ -500,21 +507,21 @@ final class RaftInvariants extends WatchedIncarnation {
     }
   }
 
-  private void acknowledge(RaftMessage.AppendResponse answer) {
-    if (answer.matchIndex() > log.durableIndex() || answer.term() > log.durableState().term()) {
+  private void checkAcknowledgement(RaftMessage.AppendResponse response) {
+    if (response.matchIndex() > log.durableIndex() || response.term() > log.durableState().term()) {
       throw new InvariantViolationException(
           ServerInvariant.PERSISTENT_STATE,
           "%s acknowledges entry %d in term %d, and has %s and %d entries on its disk%s"
               .formatted(
                   node,
-                  answer.matchIndex(),
-                  answer.term(),
+                  response.matchIndex(),
+                  response.term(),
                   describe(log.durableState()),
                   log.durableIndex(),
-                  log.hadAnother(answer.matchIndex())
+                  log.wasOverwritten(response.matchIndex())
                       ? ", not counting entries that were overwritten since"
                       : ""),
-          About.NOTHING.withNodes(node).withEntries(answer.matchIndex()));
+          About.NOTHING.withNodes(node).withEntries(response.matchIndex()));
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.checkers.About;
-import dev.faultline.harness.simulation.bundled.WatchedIncarnation.Step;
+import dev.faultline.harness.simulation.bundled.IncarnationObserver.Step;
 import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.raft.consensus.Configuration;
 import dev.faultline.raft.consensus.Configuration.Member;
@@ -31,13 +31,13 @@ final class RaftLivenessChecks {
    * paused or its clock jumped. A leader steps at each heartbeat, and there are at least five per
    * election timeout.
    */
-  private static final int GAP_SHARE = 4;
+  private static final int PAUSE_GAP_DIVISOR = 4;
 
   /**
    * The number of election timeouts for which a leader may go without hearing from a majority. A
    * correct leader steps down after one.
    */
-  private static final int UNHEARD = 2;
+  private static final int MAX_TIMEOUTS_WITHOUT_QUORUM = 2;
 
   /**
    * The number of checks for which a responsive follower may make no progress. Normally it
@@ -57,10 +57,10 @@ final class RaftLivenessChecks {
      * The log index at which it was added. A node that was removed and re-added is a different
      * member.
      */
-    final long since;
+    final long addedAtIndex;
 
     /** The time of its last response, or the distant past if there was none. */
-    long heardNanos = Long.MIN_VALUE / 2;
+    long lastResponseNanos = Long.MIN_VALUE / 2;
 
     long matchIndex;
 
@@ -73,28 +73,28 @@ final class RaftLivenessChecks {
      * The length of its common log prefix with the leader at the last check and, below, the
      * leader's commit index at that time.
      */
-    long entries = -1;
+    long matchedEntries = -1;
 
     long committedIndex;
     int checksWithoutProgress;
 
-    Follower(long since) {
-      this.since = since;
+    Follower(long addedAtIndex) {
+      this.addedAtIndex = addedAtIndex;
     }
   }
 
   private final String node;
   private final long timeoutNanos;
   private final ClusterLogs cluster;
-  private final ReadWitnesses reads;
+  private final ReadIndexTracker reads;
   private final Map<NodeId, Follower> followers = new HashMap<>(); // Never iterated.
 
   private long term;
 
   /** The deadline, as last computed, by which the leader must hear from a majority again. */
-  private long heardUntilNanos;
+  private long quorumDeadlineNanos;
 
-  private long steppedNanos;
+  private long lastStepNanos;
   private long nextCheckNanos;
 
   /**
@@ -114,7 +114,7 @@ final class RaftLivenessChecks {
   private long membersIndex;
 
   RaftLivenessChecks(
-      String node, Duration electionTimeout, ClusterLogs cluster, ReadWitnesses reads) {
+      String node, Duration electionTimeout, ClusterLogs cluster, ReadIndexTracker reads) {
     this.reads = reads;
     this.node = node;
     this.timeoutNanos = electionTimeout.toNanos();
@@ -122,12 +122,12 @@ final class RaftLivenessChecks {
   }
 
   /** Returns the term in which the node is, or last was, leader. */
-  long ledTerm() {
+  long leaderTerm() {
     return term;
   }
 
   /** Records that the leader has sent an append request to {@code to}. */
-  void sentAppend(NodeId to) {
+  void onAppendSent(NodeId to) {
     Follower follower = followers.get(to);
     if (follower != null) {
       follower.contacted = true;
@@ -138,7 +138,7 @@ final class RaftLivenessChecks {
    * Records that the leader has sent a snapshot chunk to {@code to}, which counts as replication
    * progress.
    */
-  void sentSnapshot(NodeId to) {
+  void onSnapshotSent(NodeId to) {
     Follower follower = followers.get(to);
     if (follower != null) {
       follower.checksWithoutProgress = 0;
@@ -151,41 +151,41 @@ final class RaftLivenessChecks {
    * @param log the node's log after the step
    * @param members the configuration at the start of the step
    */
-  void leads(Step step, LogCopy log, Configuration members) {
+  void checkLeaderStep(Step step, RaftLogModel log, Configuration members) {
     long nowNanos = step.nowNanos();
     if (step.after().term() != term) {
       term = step.after().term();
       followers.clear();
       // Being elected counts as hearing from a majority.
-      heardUntilNanos = nowNanos + UNHEARD * timeoutNanos;
+      quorumDeadlineNanos = nowNanos + MAX_TIMEOUTS_WITHOUT_QUORUM * timeoutNanos;
       committableIndex = 0;
       idleChecks = 0;
       nextCheckNanos = nowNanos + timeoutNanos;
-    } else if (nowNanos - steppedNanos > timeoutNanos / GAP_SHARE) {
+    } else if (nowNanos - lastStepNanos > timeoutNanos / PAUSE_GAP_DIVISOR) {
       followers.values().forEach(follower -> follower.contacted = true);
       nextCheckNanos = nowNanos + timeoutNanos;
     }
-    steppedNanos = nowNanos;
+    lastStepNanos = nowNanos;
     for (Input input : step.inputs()) {
-      if (input instanceof Input.Receive(NodeId from, RaftMessage.AppendResponse answer)
-          && answer.term() == term
-          && !answer.isToEarlierTerm()) {
+      if (input instanceof Input.Receive(NodeId from, RaftMessage.AppendResponse response)
+          && response.term() == term
+          && !response.isToEarlierTerm()) {
         Follower follower = follower(from, members);
-        follower.heardNanos = nowNanos;
-        follower.matchIndex = Math.max(follower.matchIndex, answer.matchIndex());
+        follower.lastResponseNanos = nowNanos;
+        follower.matchIndex = Math.max(follower.matchIndex, response.matchIndex());
       }
     }
-    if (nowNanos > heardUntilNanos) {
+    if (nowNanos > quorumDeadlineNanos) {
       checkStepsDown(nowNanos, members);
     }
     if (nowNanos >= nextCheckNanos) {
       nextCheckNanos = nowNanos + timeoutNanos;
-      commits(step.after(), log, members);
-      takesProposals(step.after());
-      answersReads(step.after(), log, members);
+      checkCommitProgress(step.after(), log, members);
+      checkProposalsAppended(step.after());
+      checkReadsAnswered(step.after(), log, members);
       for (Member member : members.members()) {
         if (!member.node().name().equals(node)) {
-          speaksTo(member.node(), follower(member.node(), members), step, log);
+          checkReplication(member.node(), follower(member.node(), members), step, log);
         }
       }
     }
@@ -194,7 +194,7 @@ final class RaftLivenessChecks {
   private Follower follower(NodeId name, Configuration members) {
     Member member = members.member(name);
     Follower known = followers.get(name);
-    if (known == null || (member != null && member.since() != known.since)) {
+    if (known == null || (member != null && member.since() != known.addedAtIndex)) {
       known = new Follower(member == null ? 0 : member.since());
       followers.put(name, known);
     }
@@ -206,10 +206,13 @@ final class RaftLivenessChecks {
    * (Raft thesis, section 6.2).
    */
   private void checkStepsDown(long nowNanos, Configuration members) {
-    long heardNanos = ofMajority(members, nowNanos, follower -> follower.heardNanos);
-    heardUntilNanos = Math.max(heardUntilNanos, heardNanos + UNHEARD * timeoutNanos);
-    if (nowNanos > heardUntilNanos) {
-      long silenceNanos = nowNanos - heardUntilNanos + UNHEARD * timeoutNanos;
+    long lastResponseNanos = quorumValue(members, nowNanos, follower -> follower.lastResponseNanos);
+    quorumDeadlineNanos =
+        Math.max(
+            quorumDeadlineNanos, lastResponseNanos + MAX_TIMEOUTS_WITHOUT_QUORUM * timeoutNanos);
+    if (nowNanos > quorumDeadlineNanos) {
+      long silenceNanos =
+          nowNanos - quorumDeadlineNanos + MAX_TIMEOUTS_WITHOUT_QUORUM * timeoutNanos;
       throw new InvariantViolationException(
           ServerInvariant.CHECK_QUORUM,
           "%s still leads term %d, %d ms after it last heard from a majority"
@@ -222,8 +225,9 @@ final class RaftLivenessChecks {
    * Checks that the leader commits an entry of its term once a majority has acknowledged it (Raft
    * paper, section 5.3).
    */
-  private void commits(ConsensusStatus now, LogCopy log, Configuration members) {
-    if (now.commitIndex() < committableIndex && membersIndex == members.index()) {
+  private void checkCommitProgress(
+      ConsensusStatus status, RaftLogModel log, Configuration members) {
+    if (status.commitIndex() < committableIndex && membersIndex == members.index()) {
       throw new InvariantViolationException(
           ServerInvariant.COMMITS_WHAT_IT_CAN,
           ("%s leads term %d and has committed entry %d, though a majority has had entry %d for long;"
@@ -231,17 +235,17 @@ final class RaftLivenessChecks {
               .formatted(
                   node,
                   term,
-                  now.commitIndex(),
+                  status.commitIndex(),
                   committableIndex,
-                  now.commitIndex() + 1 < log.termBegins(term)
+                  status.commitIndex() + 1 < log.termStartIndex(term)
                       ? "an earlier term"
                       : "its own term"),
           about().withEntries(committableIndex));
     }
-    long index = ofMajority(members, log.durableIndex(), follower -> follower.matchIndex);
+    long index = quorumValue(members, log.durableIndex(), follower -> follower.matchIndex);
     boolean isCommittable =
-        index >= log.termBegins(term)
-            && cluster.copiesOnDisk(log, index, members) >= members.quorum();
+        index >= log.termStartIndex(term)
+            && cluster.durableReplicas(log, index, members) >= members.quorum();
     committableIndex = isCommittable ? index : 0;
     membersIndex = members.index();
   }
@@ -250,26 +254,27 @@ final class RaftLivenessChecks {
    * Checks that an otherwise idle leader appends its own clients' proposals, which depend on no
    * other node.
    */
-  private void takesProposals(ConsensusStatus now) {
+  private void checkProposalsAppended(ConsensusStatus status) {
     boolean isIdle =
-        now.pendingProposals() > 0
-            && now.appliedIndex() == now.lastLogIndex()
-            && now.lastLogIndex() == lastIndex;
+        status.pendingProposals() > 0
+            && status.appliedIndex() == status.lastLogIndex()
+            && status.lastLogIndex() == lastIndex;
     idleChecks = isIdle ? idleChecks + 1 : 0;
-    lastIndex = now.lastLogIndex();
+    lastIndex = status.lastLogIndex();
     if (idleChecks > MAX_IDLE_CHECKS) {
       throw new InvariantViolationException(
           ServerInvariant.TAKES_PROPOSALS,
           ("%s leads term %d and has applied its whole log, and still has not appended %d client"
                   + " proposals")
-              .formatted(node, term, now.pendingProposals()),
+              .formatted(node, term, status.pendingProposals()),
           about());
     }
   }
 
-  private void answersReads(ConsensusStatus now, LogCopy log, Configuration members) {
-    boolean hasCommittedInTerm = now.commitIndex() >= log.termBegins(term);
-    Optional<String> unanswered = reads.unanswered(members, hasCommittedInTerm, now.appliedIndex());
+  private void checkReadsAnswered(ConsensusStatus status, RaftLogModel log, Configuration members) {
+    boolean hasCommittedInTerm = status.commitIndex() >= log.termStartIndex(term);
+    Optional<String> unanswered =
+        reads.findUnansweredRead(members, hasCommittedInTerm, status.appliedIndex());
     if (unanswered.isPresent()) {
       throw new InvariantViolationException(
           ServerInvariant.READS_ARE_ANSWERED,
@@ -279,14 +284,17 @@ final class RaftLivenessChecks {
   }
 
   /**
-   * Returns the highest value that a majority of voters has reached, using {@code own} for the
-   * leader.
+   * Returns the highest value that a majority of voters has reached, using {@code leaderValue} for
+   * the leader.
    */
-  private long ofMajority(Configuration members, long own, ToLongFunction<Follower> value) {
+  private long quorumValue(
+      Configuration members, long leaderValue, ToLongFunction<Follower> value) {
     long[] values =
         members.voters().stream()
             .mapToLong(voter ->
-                voter.name().equals(node) ? own : value.applyAsLong(follower(voter, members)))
+                voter.name().equals(node)
+                    ? leaderValue
+                    : value.applyAsLong(follower(voter, members)))
             .sorted()
             .toArray();
     return values[values.length - members.quorum()];
@@ -296,7 +304,7 @@ final class RaftLivenessChecks {
    * Checks that the leader keeps replicating to a member, even a non-voter, until it has all
    * entries (Raft paper, section 5.3).
    */
-  private void speaksTo(NodeId name, Follower follower, Step step, LogCopy log) {
+  private void checkReplication(NodeId name, Follower follower, Step step, RaftLogModel log) {
     if (!follower.contacted) {
       throw new InvariantViolationException(
           ServerInvariant.MEMBERS_GET_ENTRIES,
@@ -305,17 +313,19 @@ final class RaftLivenessChecks {
           about().withNodes(name.name()));
     }
     follower.contacted = false;
-    LogCopy copy = cluster.logOf(name);
-    if (copy == null) {
+    RaftLogModel followerLog = cluster.logOf(name);
+    if (followerLog == null) {
       return; // It has been added but not yet started.
     }
-    long entries = copy.entries.agreement(log.entries, Long.MAX_VALUE);
-    boolean lacksEntries = entries == follower.entries && entries < step.after().commitIndex();
-    boolean lacksCommit = copy.committedIndex() < Math.min(follower.committedIndex, entries);
-    boolean answers = step.nowNanos() - follower.heardNanos <= timeoutNanos;
+    long matchedEntries = followerLog.entries.commonPrefixLength(log.entries, Long.MAX_VALUE);
+    boolean lacksEntries =
+        matchedEntries == follower.matchedEntries && matchedEntries < step.after().commitIndex();
+    boolean lacksCommit =
+        followerLog.committedIndex() < Math.min(follower.committedIndex, matchedEntries);
+    boolean isResponsive = step.nowNanos() - follower.lastResponseNanos <= timeoutNanos;
     follower.checksWithoutProgress =
-        answers && (lacksEntries || lacksCommit) ? follower.checksWithoutProgress + 1 : 0;
-    follower.entries = entries;
+        isResponsive && (lacksEntries || lacksCommit) ? follower.checksWithoutProgress + 1 : 0;
+    follower.matchedEntries = matchedEntries;
     follower.committedIndex = step.after().commitIndex();
     if (follower.checksWithoutProgress >= MAX_CHECKS_WITHOUT_PROGRESS) {
       String missing =
@@ -325,8 +335,8 @@ final class RaftLivenessChecks {
       throw new InvariantViolationException(
           ServerInvariant.MEMBERS_GET_ENTRIES,
           "%s leads term %d, and its member %s answers, but for %d election timeouts %s%d"
-              .formatted(node, term, name, MAX_CHECKS_WITHOUT_PROGRESS, missing, entries),
-          about().withNodes(name.name()).withEntries(entries));
+              .formatted(node, term, name, MAX_CHECKS_WITHOUT_PROGRESS, missing, matchedEntries),
+          about().withNodes(name.name()).withEntries(matchedEntries));
     }
   }
 

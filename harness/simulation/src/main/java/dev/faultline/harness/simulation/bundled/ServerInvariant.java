@@ -1,13 +1,13 @@
 package dev.faultline.harness.simulation.bundled;
 
-import dev.faultline.harness.system.Promise;
+import dev.faultline.harness.system.SafetyInvariant;
 
 /**
  * The invariants and liveness properties of the bundled server, which are checked with a global
  * view of all disks and messages. The constants' names are stored in findings, so they must not
  * change.
  */
-public enum ServerInvariant implements Promise {
+public enum ServerInvariant implements SafetyInvariant {
   // Raft: elections.
   ONE_VOTE("a node votes for one candidate in a term (Raft, section 5.2)"),
   ELECTION_SAFETY("a term has one leader (election safety; Raft, figure 3)"),

@@ -54,12 +54,12 @@ final class SimulatedEtcdTransport implements EtcdTransport {
   SimulatedEtcdTransport(SimulatedConnection connection, Duration timeout) {
     this.connection = connection;
     this.timeout = timeout;
-    this.client = new MessageClient(this::answer, new ChannelWatches(this::openBriefWatch));
+    this.client = new MessageClient(this::dispatch, new ChannelWatches(this::openWatchWithTimeout));
   }
 
-  private WatchChannel openBriefWatch(WatchRequest first, WatchChannel.Listener listener) {
+  private WatchChannel openWatchWithTimeout(WatchRequest first, WatchChannel.Listener listener) {
     var channel = new SimulatedWatchChannel(connection, timeout, first, listener);
-    connection.later(timeout, () -> channel.fail(new TimeoutException()));
+    connection.schedule(timeout, () -> channel.fail(new TimeoutException()));
     return channel;
   }
 
@@ -73,25 +73,26 @@ final class SimulatedEtcdTransport implements EtcdTransport {
     return request
         .apply(client)
         .exceptionally(failure -> {
-          throw failure(failure);
+          throw toCallFailure(failure);
         });
   }
 
   @Override
-  public void later(Duration delay, Runnable task) {
-    connection.later(delay, task);
+  public void schedule(Duration delay, Runnable task) {
+    connection.schedule(delay, task);
   }
 
-  private CompletableFuture<? extends Message> answer(Message request) {
+  private CompletableFuture<? extends Message> dispatch(Message request) {
     return switch (request) {
-      case LockRequest lock -> await(etcd -> etcd.concurrency().lock(lock)).toCompletableFuture();
+      case LockRequest lock ->
+          callBlocking(etcd -> etcd.concurrency().lock(lock)).toCompletableFuture();
       case CampaignRequest campaign ->
-          await(etcd -> etcd.concurrency().campaign(campaign)).toCompletableFuture();
+          callBlocking(etcd -> etcd.concurrency().campaign(campaign)).toCompletableFuture();
       default -> send(connection, request, timeout).toCompletableFuture();
     };
   }
 
-  private static CompletionStage<? extends Message> answer(EtcdService etcd, Message request) {
+  private static CompletionStage<? extends Message> dispatch(EtcdService etcd, Message request) {
     return switch (request) {
       case RangeRequest range -> etcd.range(range);
       case PutRequest put -> etcd.put(put);
@@ -117,20 +118,20 @@ final class SimulatedEtcdTransport implements EtcdTransport {
   static CompletionStage<Message> send(
       SimulatedConnection connection, Message request, Duration timeout) {
     return connection.call(
-        node -> answer(etcd(node), request).thenApply(Message.class::cast), timeout);
+        node -> dispatch(etcd(node), request).thenApply(Message.class::cast), timeout);
   }
 
   /**
    * Makes a call that may block on the node, such as acquiring a lock. Cancels it on the node if
    * the client times out.
    */
-  private <A> CompletionStage<A> await(Function<EtcdService, CompletableFuture<A>> request) {
-    var waiting = new Waiting<>(request);
+  private <A> CompletionStage<A> callBlocking(Function<EtcdService, CompletableFuture<A>> request) {
+    var blockingCall = new BlockingCall<>(request);
     return connection
-        .call(waiting::begin, timeout)
+        .call(blockingCall::start, timeout)
         .whenComplete((unused, failure) -> {
           if (failure != null && StageFailure.cause(failure) instanceof TimeoutException) {
-            var unused2 = connection.call(waiting::end, timeout);
+            var unused2 = connection.call(blockingCall::cancel, timeout);
           }
         });
   }
@@ -139,13 +140,14 @@ final class SimulatedEtcdTransport implements EtcdTransport {
     return ((SimulatedServer.Node) node).etcd();
   }
 
-  static CallFailure failure(Throwable failure) {
+  static CallFailure toCallFailure(Throwable failure) {
     return switch (StageFailure.cause(failure)) {
       case CallFailure translated -> translated;
       case EtcdException refused ->
           new CallFailure(refused.error().code().name(), refused.error().text(), true);
-      case SimulatedConnection.UnreachableException gone ->
-          new CallFailure("UNAVAILABLE", String.valueOf(gone.getMessage()), gone.sent());
+      case SimulatedConnection.UnreachableException unreachable ->
+          new CallFailure(
+              "UNAVAILABLE", String.valueOf(unreachable.getMessage()), unreachable.sent());
       case io.etcd.jetcd.common.exception.EtcdException etcdError -> CallFailure.of(etcdError);
       case TimeoutException unused -> new CallFailure("DEADLINE_EXCEEDED", "", true);
       case Throwable defect -> new CallFailure("INTERNAL", "internal error: " + defect, true);
@@ -153,26 +155,26 @@ final class SimulatedEtcdTransport implements EtcdTransport {
   }
 
   /** A blocking call, which belongs to the incarnation of the node that received it. */
-  private static final class Waiting<A> {
+  private static final class BlockingCall<A> {
 
     private final Function<EtcdService, CompletableFuture<A>> request;
     private @Nullable SimulatedNode servingNode;
-    private @Nullable CompletableFuture<A> answer;
+    private @Nullable CompletableFuture<A> response;
 
-    Waiting(Function<EtcdService, CompletableFuture<A>> request) {
+    BlockingCall(Function<EtcdService, CompletableFuture<A>> request) {
       this.request = request;
     }
 
-    CompletionStage<A> begin(SimulatedNode node) {
-      CompletableFuture<A> begun = request.apply(etcd(node));
+    CompletionStage<A> start(SimulatedNode node) {
+      CompletableFuture<A> started = request.apply(etcd(node));
       servingNode = node;
-      answer = begun;
-      return begun;
+      response = started;
+      return started;
     }
 
-    CompletionStage<Boolean> end(SimulatedNode node) {
+    CompletionStage<Boolean> cancel(SimulatedNode node) {
       return CompletableFuture.completedFuture(
-          node.equals(servingNode) && answer != null && answer.cancel(false));
+          node.equals(servingNode) && response != null && response.cancel(false));
     }
   }
 }

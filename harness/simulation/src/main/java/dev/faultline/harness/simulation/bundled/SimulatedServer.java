@@ -46,11 +46,12 @@ final class SimulatedServer {
    * as many entries as real seconds, and nodes restart every few seconds. Short logs and a short
    * history keep each event of a long run as cheap as in a short run.
    */
-  private static final SnapshotConfig SNAPSHOTS =
-      new SnapshotConfig(300, 100, SnapshotConfig.ANY_SIZE);
+  private static final SnapshotConfig DEFAULT_SNAPSHOTS =
+      new SnapshotConfig(300, 100, SnapshotConfig.UNLIMITED);
 
   /** The default compaction of old revisions, which is aggressive for the same reason. */
-  private static final AutoCompaction COMPACTION = AutoCompaction.olderThan(Duration.ofSeconds(10));
+  private static final AutoCompaction DEFAULT_COMPACTION =
+      AutoCompaction.olderThan(Duration.ofSeconds(10));
 
   private SimulatedServer() {}
 
@@ -64,35 +65,34 @@ final class SimulatedServer {
     NodeId self = new NodeId(machine.node());
     List<NodeId> members = machine.nodes().stream().map(NodeId::new).toList();
     SortedMap<NodeId, ClusterMembers.Addresses> addresses = new TreeMap<>();
-    Stream.concat(machine.nodes().stream(), SimulatedSystem.STRANGERS.stream())
-        .forEach(known ->
+    Stream.concat(machine.nodes().stream(), SimulatedSystem.PHANTOM_MEMBERS.stream())
+        .forEach(name ->
             addresses.put(
-                new NodeId(known),
-                new ClusterMembers.Addresses(List.of(peerUrl(known)), List.of())));
+                new NodeId(name), new ClusterMembers.Addresses(List.of(peerUrl(name)), List.of())));
     ConsensusArguments parsed =
         machine.shared(ConsensusArguments.class, () -> parseArguments(protocol, options));
     NodePolicy policy = parsed.protocol().policy();
     SnapshotConfig snapshots = parsed.snapshots();
     KvStateMachine store =
         new KvStateMachine(policy, parsed.compaction(), snapshots.maxPartBytes());
-    WatchedIncarnation life =
+    IncarnationObserver observer =
         switch (protocol) {
           case RAFT -> new RaftInvariants(machine, options.electionTimeout());
           case PAXOS -> new PaxosInvariants(machine);
         };
-    CheckedStore checkedStore = new CheckedStore(store, machine, life, snapshots.count());
+    CheckedStore checkedStore = new CheckedStore(store, machine, observer, snapshots.count());
     HostedNode<CommandResult> node =
         new HostedNode<>(
             self,
             new Configuration(members),
             parsed.protocol(),
-            machine.disk().withSyncListener(life::synced),
+            machine.disk().withSyncListener(observer::onFileSync),
             snapshots,
             checkedStore,
-            life);
+            observer);
     return new Node(
         node,
-        life,
+        observer,
         checkedStore,
         new EtcdService(
             node.clients(),
@@ -103,7 +103,7 @@ final class SimulatedServer {
 
   private static ConsensusArguments parseArguments(ServerProtocol protocol, SystemOptions options) {
     List<String> arguments = new ArrayList<>(options.arguments());
-    arguments.add(BundledSystem.ANY_TIME);
+    arguments.add(BundledSystem.NO_STRICT_RECONFIG_CHECK);
     ConsensusArguments parsed =
         ConsensusArguments.read(
             protocol,
@@ -113,18 +113,18 @@ final class SimulatedServer {
             options.deviation().orElse(null));
     return new ConsensusArguments(
         parsed.protocol(),
-        anyBegins(arguments, "--snapshot-")
+        anyStartsWith(arguments, "--snapshot-")
             ? parsed.snapshots()
             : new SnapshotConfig(
-                SNAPSHOTS.count(),
-                SNAPSHOTS.catchUpEntries(),
+                DEFAULT_SNAPSHOTS.count(),
+                DEFAULT_SNAPSHOTS.catchUpEntries(),
                 parsed.snapshots().maxPartBytes(),
                 parsed.snapshots().maxHeldBytes()),
-        anyBegins(arguments, "--auto-compaction-") ? parsed.compaction() : COMPACTION);
+        anyStartsWith(arguments, "--auto-compaction-") ? parsed.compaction() : DEFAULT_COMPACTION);
   }
 
-  private static boolean anyBegins(List<String> arguments, String beginning) {
-    return arguments.stream().anyMatch(argument -> argument.startsWith(beginning));
+  private static boolean anyStartsWith(List<String> arguments, String prefix) {
+    return arguments.stream().anyMatch(argument -> argument.startsWith(prefix));
   }
 
   /** Returns the peer URLs of {@code nodes}, by node name. */
@@ -140,9 +140,9 @@ final class SimulatedServer {
       @Override
       @SuppressWarnings("unchecked") // The method descriptor determines the response type.
       public <Q extends com.google.protobuf.Message, A> CompletionStage<A> call(
-          String through, MethodDescriptor<Q, A> method, Q request) {
+          String viaNode, MethodDescriptor<Q, A> method, Q request) {
         return SimulatedEtcdTransport.send(
-                Objects.requireNonNull(connections.get(through), through), request, timeout)
+                Objects.requireNonNull(connections.get(viaNode), viaNode), request, timeout)
             .thenApply(answer -> (A) answer);
       }
 
@@ -154,18 +154,18 @@ final class SimulatedServer {
   /**
    * One incarnation of a node.
    *
-   * @param life the observer that models the node's log
+   * @param observer the observer that models the node's log
    * @param etcd the service that handles client requests
    */
   record Node(
       HostedNode<CommandResult> hosted,
-      WatchedIncarnation life,
+      IncarnationObserver observer,
       CheckedStore store,
       EtcdService etcd)
       implements SimulatedNode {
 
     @Override
-    public String standing() {
+    public String describeState() {
       ConsensusStatus status = hosted.status();
       NodeId leader = status.leader();
       String members = LogEntry.describe(status.members().members());
@@ -179,7 +179,7 @@ final class SimulatedServer {
               status.lastLogIndex() == 0
                   ? "an empty log"
                   : "a log that ends with entry %d of term %d"
-                      .formatted(status.lastLogIndex(), life.lastLogTerm()),
+                      .formatted(status.lastLogIndex(), observer.lastLogTerm()),
               members.isEmpty() ? "no members" : "the members " + members);
     }
 

@@ -29,13 +29,13 @@ final class SimulatedWatchChannel implements WatchChannel {
    * The field number of {@code WatchCreateRequest.fragment} in etcd's protocol, which jetcd's stubs
    * lack.
    */
-  private static final int MAY_FRAGMENT = 8;
+  private static final int REQUEST_FRAGMENT_FIELD = 8;
 
   /**
    * The field number of {@code WatchResponse.fragment}, which the stubs also lack. It means that
    * more events follow.
    */
-  private static final int FRAGMENT = 7;
+  private static final int RESPONSE_FRAGMENT_FIELD = 7;
 
   private final SimulatedConnection connection;
   private final Duration timeout;
@@ -56,16 +56,19 @@ final class SimulatedWatchChannel implements WatchChannel {
   private boolean hasEnded;
 
   /**
-   * Opens a stream with its {@code first} request.
+   * Opens a stream with its {@code firstRequest} request.
    *
    * @param timeout how long the node may be silent before the stream is considered broken
    */
   SimulatedWatchChannel(
-      SimulatedConnection connection, Duration timeout, WatchRequest first, Listener listener) {
+      SimulatedConnection connection,
+      Duration timeout,
+      WatchRequest firstRequest,
+      Listener listener) {
     this.connection = connection;
     this.timeout = timeout;
     this.listener = listener;
-    fetch(node -> nodeSide.open(node, first));
+    fetch(node -> nodeSide.open(node, firstRequest));
   }
 
   private void fetch(Function<SimulatedNode, CompletionStage<WatchResponse>> request) {
@@ -114,16 +117,17 @@ final class SimulatedWatchChannel implements WatchChannel {
   void fail(Throwable failure) {
     if (!isClosed && !hasEnded) {
       hasEnded = true;
-      listener.ended(SimulatedEtcdTransport.failure(failure));
+      listener.ended(SimulatedEtcdTransport.toCallFailure(failure));
     }
   }
 
   private void receive(WatchResponse response) {
     fragments.addAll(response.getEventsList());
-    if (!response.getUnknownFields().hasField(FRAGMENT)) {
-      WatchResponse whole = response.toBuilder().clearEvents().addAllEvents(fragments).build();
+    if (!response.getUnknownFields().hasField(RESPONSE_FRAGMENT_FIELD)) {
+      WatchResponse reassembled =
+          response.toBuilder().clearEvents().addAllEvents(fragments).build();
       fragments.clear();
-      listener.received(whole);
+      listener.received(reassembled);
     }
   }
 
@@ -150,30 +154,33 @@ final class SimulatedWatchChannel implements WatchChannel {
   /** The server-side state of a stream. It is lost when the node restarts. */
   private static final class NodeSide implements WatchClient {
 
-    private final Deque<WatchResponse> waiting = new ArrayDeque<>();
+    private final Deque<WatchResponse> queuedResponses = new ArrayDeque<>();
     private @Nullable CompletableFuture<WatchResponse> pendingResponse;
     private @Nullable SimulatedNode node;
     private @Nullable WatchStream stream;
     private Runnable stopChecking = () -> {};
-    private long sent;
+    private long sentCount;
 
-    CompletionStage<WatchResponse> open(SimulatedNode at, WatchRequest first) {
-      WatchStream opened = SimulatedEtcdTransport.etcd(at).watch(this);
-      node = at;
+    CompletionStage<WatchResponse> open(SimulatedNode servingNode, WatchRequest firstRequest) {
+      WatchStream opened = SimulatedEtcdTransport.etcd(servingNode).watch(this);
+      node = servingNode;
       stream = opened;
-      stopChecking = ((SimulatedServer.Node) at).store().watched(() -> wasOverdue(opened));
-      opened.request(allowingFragments(first));
-      return next(at);
+      stopChecking =
+          ((SimulatedServer.Node) servingNode)
+              .store()
+              .registerWatch(() -> hadUnsentResponses(opened));
+      opened.request(allowingFragments(firstRequest));
+      return next(servingNode);
     }
 
     /**
      * Advances the watch, and returns whether that sent anything. It sends nothing if the node had
      * kept the watch up to date.
      */
-    private boolean wasOverdue(WatchStream opened) {
-      long before = sent;
+    private boolean hadUnsentResponses(WatchStream opened) {
+      long before = sentCount;
       opened.advance();
-      return sent != before;
+      return sentCount != before;
     }
 
     private static WatchRequest allowingFragments(WatchRequest request) {
@@ -184,34 +191,35 @@ final class SimulatedWatchChannel implements WatchChannel {
       WatchRequest.Builder changed = request.toBuilder();
       changed
           .getCreateRequestBuilder()
-          .setUnknownFields(UnknownFieldSet.newBuilder().addField(MAY_FRAGMENT, set).build());
+          .setUnknownFields(
+              UnknownFieldSet.newBuilder().addField(REQUEST_FRAGMENT_FIELD, set).build());
       return changed.build();
     }
 
-    CompletionStage<WatchResponse> next(SimulatedNode at) {
-      if (stream == null || !at.equals(node)) {
+    CompletionStage<WatchResponse> next(SimulatedNode servingNode) {
+      if (stream == null || !servingNode.equals(node)) {
         return CompletableFuture.failedStage(
             new SimulatedConnection.UnreachableException("connection reset", true));
       }
       CompletableFuture<WatchResponse> next = new CompletableFuture<>();
-      if (waiting.isEmpty()) {
+      if (queuedResponses.isEmpty()) {
         pendingResponse = next;
       } else {
-        next.complete(waiting.remove());
+        next.complete(queuedResponses.remove());
       }
       stream.advance();
       return next;
     }
 
-    CompletionStage<Boolean> request(SimulatedNode at, WatchRequest request) {
-      if (stream != null && at.equals(node)) {
+    CompletionStage<Boolean> request(SimulatedNode servingNode, WatchRequest request) {
+      if (stream != null && servingNode.equals(node)) {
         stream.request(allowingFragments(request));
       }
       return CompletableFuture.completedStage(true);
     }
 
-    CompletionStage<Boolean> close(SimulatedNode at) {
-      if (stream != null && at.equals(node)) {
+    CompletionStage<Boolean> close(SimulatedNode servingNode) {
+      if (stream != null && servingNode.equals(node)) {
         stream.close();
         stopChecking.run();
       }
@@ -220,15 +228,15 @@ final class SimulatedWatchChannel implements WatchChannel {
 
     @Override
     public boolean isReady() {
-      return waiting.stream().allMatch(response -> response.getEventsCount() == 0);
+      return queuedResponses.stream().allMatch(response -> response.getEventsCount() == 0);
     }
 
     @Override
     public void send(WatchResponse response) {
-      sent++;
+      sentCount++;
       CompletableFuture<WatchResponse> next = pendingResponse;
       if (next == null) {
-        waiting.add(response);
+        queuedResponses.add(response);
       } else {
         pendingResponse = null;
         next.complete(response);

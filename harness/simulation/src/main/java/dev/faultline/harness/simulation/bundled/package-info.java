@@ -3,7 +3,7 @@
  * Paxos. All of the simulator's knowledge of that server is in this package.
  *
  * <p>Everything that a node recovers from disk, receives, does and sends passes through one {@link
- * dev.faultline.harness.simulation.bundled.WatchedIncarnation} before it affects other nodes. From
+ * dev.faultline.harness.simulation.bundled.IncarnationObserver} before it affects other nodes. From
  * that stream, a protocol-specific subclass maintains a single model of each node's state, and uses
  * it to:
  *

@@ -31,15 +31,15 @@ public abstract class Descriptor {
     void changed(int ready);
   }
 
-  private final Owner owner;
+  private final DescriptorOwner owner;
   private final List<Watcher> watchers = new ArrayList<>();
   private boolean isClosed;
 
-  protected Descriptor(Owner owner) {
+  protected Descriptor(DescriptorOwner owner) {
     this.owner = owner;
   }
 
-  public final Owner owner() {
+  public final DescriptorOwner owner() {
     return owner;
   }
 
@@ -50,7 +50,7 @@ public abstract class Descriptor {
   /** Returns the mask of poll events that are ready. Called only while the descriptor is open. */
   protected abstract int events();
 
-  public final int ready() {
+  public final int readyEvents() {
     return isClosed ? POLLIN | POLLOUT | POLLHUP : events();
   }
 
@@ -58,12 +58,12 @@ public abstract class Descriptor {
    * Returns the ready events among {@code events}, plus POLLERR and POLLHUP if set, like {@code
    * revents} in poll(2).
    */
-  public final int ready(int events) {
-    return withSynonyms(ready()) & (events | ALWAYS_REPORTED);
+  public final int readyEvents(int events) {
+    return withNormFlags(readyEvents()) & (events | ALWAYS_REPORTED);
   }
 
   /** Adds POLLRDNORM to POLLIN, and POLLWRNORM to POLLOUT. */
-  private static int withSynonyms(int ready) {
+  private static int withNormFlags(int ready) {
     return ready
         | ((ready & POLLIN) == 0 ? 0 : POLLRDNORM)
         | ((ready & POLLOUT) == 0 ? 0 : POLLWRNORM);
@@ -80,20 +80,20 @@ public abstract class Descriptor {
   /** Notifies all watchers that any event may have changed. */
   protected final void changed() {
     if (!watchers.isEmpty()) {
-      notifyWatchers(ready());
+      notifyWatchers(readyEvents());
     }
   }
 
   /** Notifies all watchers that only {@code events} may have become ready. */
   protected final void changed(int events) {
     if (!watchers.isEmpty()) {
-      notifyWatchers(ready(events));
+      notifyWatchers(readyEvents(events));
     }
   }
 
   /** Notifies all watchers that the events in {@code ready} are ready. */
   public final void notifyWatchers(int ready) {
-    List.copyOf(watchers).forEach(watcher -> watcher.changed(withSynonyms(ready)));
+    List.copyOf(watchers).forEach(watcher -> watcher.changed(withNormFlags(ready)));
   }
 
   /**
@@ -127,11 +127,11 @@ public abstract class Descriptor {
   public final void close() {
     if (!isClosed) {
       isClosed = true;
-      closing();
+      onClose();
       changed();
     }
   }
 
   /** Releases the descriptor's resources. Called once, when it is closed. */
-  protected abstract void closing();
+  protected abstract void onClose();
 }

@@ -27,62 +27,62 @@ public class Epoll extends Descriptor {
     /**
      * Receives the events of one ready descriptor.
      *
-     * @param number the file descriptor number under which it was registered
+     * @param fd the file descriptor number under which it was registered
      * @param data the user data ({@code epoll_data}) given at registration
      */
-    void add(int number, long data, int ready);
+    void add(int fd, long data, int ready);
   }
 
   /**
    * The key of the interest list. As in Linux, a file can be registered once under each of its
    * descriptor numbers.
    */
-  private record Watched(int number, Descriptor file) {}
+  private record InterestKey(int fd, Descriptor file) {}
 
   /** The only flags that an entry with EPOLLEXCLUSIVE may have. */
   private static final int EXCLUSIVE_FLAGS =
       EPOLLEXCLUSIVE | POLLIN | POLLOUT | ALWAYS_REPORTED | EPOLLWAKEUP | EPOLLET;
 
-  private final Map<Watched, Interest> interests = new LinkedHashMap<>();
+  private final Map<InterestKey, Interest> interests = new LinkedHashMap<>();
 
   /**
    * Whether the last scan found nothing ready and nothing has changed since, so that a scan can be
    * skipped.
    */
-  private boolean isQuiet;
+  private boolean isKnownIdle;
 
-  public Epoll(Owner owner) {
+  public Epoll(DescriptorOwner owner) {
     super(owner);
   }
 
   private final class Interest implements Watcher {
 
-    private final Watched on;
+    private final InterestKey key;
     private int events;
     private long data;
 
     /** Whether this EPOLLONESHOT entry has fired and is now disabled. */
-    private boolean isSpent;
+    private boolean isDisarmed;
 
     /** Whether an event has occurred since the last report, which EPOLLET requires. */
     private boolean hasPendingEdge;
 
-    Interest(Watched on) {
-      this.on = on;
-      on.file.watch(this);
+    Interest(InterestKey key) {
+      this.key = key;
+      key.file.watch(this);
     }
 
     int ready() {
-      boolean isSuppressed = isSpent || ((events & EPOLLET) != 0 && !hasPendingEdge);
-      return isSuppressed || on.file.isClosed() ? 0 : on.file.ready(events);
+      boolean isSuppressed = isDisarmed || ((events & EPOLLET) != 0 && !hasPendingEdge);
+      return isSuppressed || key.file.isClosed() ? 0 : key.file.readyEvents(events);
     }
 
     @Override
     public void changed(int ready) {
-      isQuiet = false;
+      isKnownIdle = false;
       hasPendingEdge |= (ready & (events | ALWAYS_REPORTED)) != 0;
-      if (on.file.isClosed()) {
-        interests.remove(on);
+      if (key.file.isClosed()) {
+        interests.remove(key);
       } else if (ready() != 0) {
         notifyWatchers(POLLIN);
       }
@@ -90,7 +90,7 @@ public class Epoll extends Descriptor {
 
     void markReported() {
       hasPendingEdge = false;
-      isSpent = (events & EPOLLONESHOT) != 0;
+      isDisarmed = (events & EPOLLONESHOT) != 0;
     }
   }
 
@@ -98,13 +98,13 @@ public class Epoll extends Descriptor {
    * Changes the interest list with EPOLL_CTL_ADD (1), EPOLL_CTL_DEL (2) or EPOLL_CTL_MOD (3). See
    * epoll_ctl(2).
    *
-   * @param number the file descriptor number of {@code file}
+   * @param fd the file descriptor number of {@code file}
    * @param data the user data to report with its events
    * @return 0 or a negative errno
    */
-  public final int control(int operation, int number, Descriptor file, int events, long data) {
-    Watched on = new Watched(number, file);
-    Interest present = interests.get(on);
+  public final int control(int operation, int fd, Descriptor file, int events, long data) {
+    InterestKey key = new InterestKey(fd, file);
+    Interest entry = interests.get(key);
     switch (operation) {
       case EPOLL_CTL_ADD -> {
         if ((events & EPOLLEXCLUSIVE) != 0
@@ -114,25 +114,25 @@ public class Epoll extends Descriptor {
         if (isReachableFrom(file)) {
           return -Errno.ELOOP;
         }
-        if (present != null) {
+        if (entry != null) {
           return -Errno.EEXIST;
         }
-        present = new Interest(on);
-        interests.put(on, present);
+        entry = new Interest(key);
+        interests.put(key, entry);
       }
       case EPOLL_CTL_DEL -> {
-        if (present == null) {
+        if (entry == null) {
           return -Errno.ENOENT;
         }
-        interests.remove(on);
-        file.unwatch(present);
+        interests.remove(key);
+        file.unwatch(entry);
         return 0;
       }
       case EPOLL_CTL_MOD -> {
-        if (((events | (present == null ? 0 : present.events)) & EPOLLEXCLUSIVE) != 0) {
+        if (((events | (entry == null ? 0 : entry.events)) & EPOLLEXCLUSIVE) != 0) {
           return -Errno.EINVAL;
         }
-        if (present == null) {
+        if (entry == null) {
           return -Errno.ENOENT;
         }
       }
@@ -140,10 +140,10 @@ public class Epoll extends Descriptor {
         return -Errno.EINVAL;
       }
     }
-    present.events = events;
-    present.data = data;
-    present.isSpent = false;
-    present.changed(file.ready(events));
+    entry.events = events;
+    entry.data = data;
+    entry.isDisarmed = false;
+    entry.changed(file.readyEvents(events));
     return 0;
   }
 
@@ -156,7 +156,7 @@ public class Epoll extends Descriptor {
 
   @Override
   protected final int events() {
-    if (isQuiet) {
+    if (isKnownIdle) {
       return 0;
     }
     for (Interest interest : interests.values()) {
@@ -164,7 +164,7 @@ public class Epoll extends Descriptor {
         return POLLIN;
       }
     }
-    isQuiet = true;
+    isKnownIdle = true;
     return 0;
   }
 
@@ -173,32 +173,32 @@ public class Epoll extends Descriptor {
    * This is epoll_wait(2) with a timeout of zero.
    */
   public final int collectEvents(int maxEvents, EventSink sink) {
-    if (isQuiet) {
+    if (isKnownIdle) {
       return 0;
     }
     List<Interest> reported = new ArrayList<>();
     for (Interest interest : interests.values()) {
       int ready = interest.ready();
       if (ready != 0 && reported.size() < maxEvents) {
-        sink.add(interest.on.number, interest.data, ready);
+        sink.add(interest.key.fd, interest.data, ready);
         interest.markReported();
         reported.add(interest);
       }
     }
-    isQuiet = reported.isEmpty();
+    isKnownIdle = reported.isEmpty();
     if (reported.size()
         == maxEvents) { // More may be ready: rotate so that they come first next time.
       reported.forEach(interest -> {
-        interests.remove(interest.on);
-        interests.put(interest.on, interest);
+        interests.remove(interest.key);
+        interests.put(interest.key, interest);
       });
     }
     return reported.size();
   }
 
   @Override
-  protected final void closing() {
-    interests.values().forEach(interest -> interest.on.file.unwatch(interest));
+  protected final void onClose() {
+    interests.values().forEach(interest -> interest.key.file.unwatch(interest));
     interests.clear();
   }
 }

@@ -64,27 +64,27 @@ public final class Errno {
   public static final int EINPROGRESS = 115;
   public static final int ECANCELED = 125;
 
-  private static final Map<Integer, String> TEXTS = new LinkedHashMap<>();
+  private static final Map<Integer, String> MESSAGES = new LinkedHashMap<>();
 
   static {
-    TEXTS.put(ENOENT, "No such file or directory");
-    TEXTS.put(EIO, "Input/output error");
-    TEXTS.put(EBADF, "Bad file descriptor");
-    TEXTS.put(EAGAIN, "Resource temporarily unavailable");
-    TEXTS.put(EACCES, "Permission denied");
-    TEXTS.put(EEXIST, "File exists");
-    TEXTS.put(EINVAL, "Invalid argument");
-    TEXTS.put(EPIPE, "Broken pipe");
-    TEXTS.put(EDESTADDRREQ, "Destination address required");
-    TEXTS.put(EMSGSIZE, "Message too long");
-    TEXTS.put(EADDRINUSE, "Address already in use");
-    TEXTS.put(EADDRNOTAVAIL, "Cannot assign requested address");
-    TEXTS.put(ECONNRESET, "Connection reset by peer");
-    TEXTS.put(EISCONN, "Transport endpoint is already connected");
-    TEXTS.put(ENOTCONN, "Transport endpoint is not connected");
-    TEXTS.put(ETIMEDOUT, "Connection timed out");
-    TEXTS.put(ECONNREFUSED, "Connection refused");
-    TEXTS.put(EHOSTUNREACH, "No route to host");
+    MESSAGES.put(ENOENT, "No such file or directory");
+    MESSAGES.put(EIO, "Input/output error");
+    MESSAGES.put(EBADF, "Bad file descriptor");
+    MESSAGES.put(EAGAIN, "Resource temporarily unavailable");
+    MESSAGES.put(EACCES, "Permission denied");
+    MESSAGES.put(EEXIST, "File exists");
+    MESSAGES.put(EINVAL, "Invalid argument");
+    MESSAGES.put(EPIPE, "Broken pipe");
+    MESSAGES.put(EDESTADDRREQ, "Destination address required");
+    MESSAGES.put(EMSGSIZE, "Message too long");
+    MESSAGES.put(EADDRINUSE, "Address already in use");
+    MESSAGES.put(EADDRNOTAVAIL, "Cannot assign requested address");
+    MESSAGES.put(ECONNRESET, "Connection reset by peer");
+    MESSAGES.put(EISCONN, "Transport endpoint is already connected");
+    MESSAGES.put(ENOTCONN, "Transport endpoint is not connected");
+    MESSAGES.put(ETIMEDOUT, "Connection timed out");
+    MESSAGES.put(ECONNREFUSED, "Connection refused");
+    MESSAGES.put(EHOSTUNREACH, "No route to host");
   }
 
   private Errno() {}
@@ -110,8 +110,8 @@ public final class Errno {
   }
 
   /** Returns the message for an error number, which may be negated. See strerror(3). */
-  public static String text(int error) {
+  public static String message(int error) {
     int number = Math.abs(error);
-    return TEXTS.getOrDefault(number, "Unknown error " + number);
+    return MESSAGES.getOrDefault(number, "Unknown error " + number);
   }
 }

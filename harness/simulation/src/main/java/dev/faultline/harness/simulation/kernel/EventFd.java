@@ -11,19 +11,19 @@ public final class EventFd extends Descriptor {
   /** The maximum value of the counter, 2^64 - 2, as an unsigned number. */
   private static final long MAX_COUNT = -2;
 
-  private final boolean isOneByOne;
+  private final boolean isSemaphore;
   private long count;
 
   /**
    * Creates an eventfd with the initial value {@code count}.
    *
-   * @param isOneByOne whether a read decrements the counter by 1 instead of resetting it
+   * @param isSemaphore whether a read decrements the counter by 1 instead of resetting it
    *     (EFD_SEMAPHORE)
    */
-  public EventFd(Owner owner, long count, boolean isOneByOne) {
+  public EventFd(DescriptorOwner owner, long count, boolean isSemaphore) {
     super(owner);
     this.count = count;
-    this.isOneByOne = isOneByOne;
+    this.isSemaphore = isSemaphore;
   }
 
   @Override
@@ -32,16 +32,16 @@ public final class EventFd extends Descriptor {
   }
 
   /** Increments the counter and notifies watchers. */
-  public void set() {
+  public void increment() {
     count++;
     changed(POLLIN);
   }
 
   /** Resets the counter to zero, and returns whether it was nonzero. */
   public boolean clear() {
-    boolean was = count != 0;
+    boolean wasNonzero = count != 0;
     count = 0;
-    return was;
+    return wasNonzero;
   }
 
   @Override
@@ -52,9 +52,9 @@ public final class EventFd extends Descriptor {
     if (count == 0) {
       return -Errno.EAGAIN;
     }
-    long taken = isOneByOne ? 1 : count;
-    to.putLong(taken);
-    count -= taken;
+    long value = isSemaphore ? 1 : count;
+    to.putLong(value);
+    count -= value;
     changed(POLLOUT);
     return Long.BYTES;
   }
@@ -77,5 +77,5 @@ public final class EventFd extends Descriptor {
   }
 
   @Override
-  protected void closing() {}
+  protected void onClose() {}
 }

@@ -29,9 +29,9 @@ public final class LoopbackNetwork {
   private final Scheduler scheduler;
   private final SimulatedNetwork links;
   private final LongSupplier now;
-  private final Ports<StreamSocket> streams = new Ports<>();
-  private final Ports<UdpSocket> datagrams = new Ports<>();
-  private final SocketPaths paths = new SocketPaths();
+  private final Ports<StreamSocket> tcpPorts = new Ports<>();
+  private final Ports<UdpSocket> udpPorts = new Ports<>();
+  private final SocketPaths unixPaths = new SocketPaths();
   private final Set<String> unplugged = new LinkedHashSet<>();
   private @Nullable SocketTracer tracer;
   private final Map<String, Host> hosts = new LinkedHashMap<>();
@@ -70,28 +70,28 @@ public final class LoopbackNetwork {
     return now.getAsLong();
   }
 
-  Ports<StreamSocket> streams() {
-    return streams;
+  Ports<StreamSocket> tcpPorts() {
+    return tcpPorts;
   }
 
-  Ports<UdpSocket> datagrams() {
-    return datagrams;
+  Ports<UdpSocket> udpPorts() {
+    return udpPorts;
   }
 
-  CallInjector calls() {
-    return links.calls();
+  CallInjector callInjector() {
+    return links.callInjector();
   }
 
-  public SocketPaths paths() {
-    return paths;
+  public SocketPaths unixPaths() {
+    return unixPaths;
   }
 
   /**
    * Aborts all TCP connections of {@code owner}, whose machine has lost its connection state in a
    * power failure.
    */
-  public void losePower(Owner owner) {
-    streams.of(owner).forEach(StreamSocket::abort);
+  public void losePower(DescriptorOwner owner) {
+    tcpPorts.ownedBy(owner).forEach(StreamSocket::abort);
   }
 
   // Hosts.
@@ -107,12 +107,12 @@ public final class LoopbackNetwork {
   }
 
   /** Returns the host on which {@code owner} runs, or null if it has none of its own. */
-  public @Nullable Host hostOf(Owner owner) {
+  public @Nullable Host hostOf(DescriptorOwner owner) {
     return hosts.get(owner.name());
   }
 
   /** Returns the host name that {@code owner} sees. */
-  public String hostName(Owner owner) {
+  public String hostName(DescriptorOwner owner) {
     return hostOf(owner) == null ? "localhost" : owner.name();
   }
 
@@ -133,8 +133,8 @@ public final class LoopbackNetwork {
 
   // Links.
 
-  public void unplug(String node, boolean out) {
-    if (out) {
+  public void unplug(String node, boolean isUnplugged) {
+    if (isUnplugged) {
       unplugged.add(node);
     } else {
       unplugged.remove(node);
@@ -146,11 +146,11 @@ public final class LoopbackNetwork {
   }
 
   /** Returns the link from one process to another, or null if both are on the same node. */
-  static @Nullable Link link(Owner from, Owner to) {
+  static @Nullable Link link(DescriptorOwner from, DescriptorOwner to) {
     return to.name().equals(from.name()) ? null : new Link(from.name(), to.name());
   }
 
-  private boolean isCutOff(Link link) {
+  private boolean hasUnpluggedEnd(Link link) {
     return isUnplugged(link.from()) || isUnplugged(link.to());
   }
 
@@ -159,19 +159,21 @@ public final class LoopbackNetwork {
     if (link == null) {
       return OptionalLong.of(LOOPBACK_NANOS);
     }
-    return isCutOff(link) ? OptionalLong.empty() : links.pieceNanos(link, sizeBytes);
+    return hasUnpluggedEnd(link)
+        ? OptionalLong.empty()
+        : links.segmentLatencyNanos(link, sizeBytes);
   }
 
   /** Returns whether a fault on {@code link} resets a connection within {@code nanos}. */
-  boolean resets(@Nullable Link link, long nanos) {
-    return link != null && links.resets(link, nanos);
+  boolean shouldReset(@Nullable Link link, long nanos) {
+    return link != null && links.shouldReset(link, nanos);
   }
 
   /** Delivers a datagram, which may be lost, duplicated or reordered. */
-  void deliver(@Nullable Link link, int sizeBytes, Runnable arrival) {
+  void deliverDatagram(@Nullable Link link, int sizeBytes, Runnable arrival) {
     if (link == null) {
       scheduler.at(now() + LOOPBACK_NANOS, arrival);
-    } else if (!isCutOff(link) && !links.loses(link)) {
+    } else if (!hasUnpluggedEnd(link) && !links.shouldDrop(link)) {
       links.send(link.from(), link.to(), UdpSocket.class, sizeBytes, arrival);
     }
   }

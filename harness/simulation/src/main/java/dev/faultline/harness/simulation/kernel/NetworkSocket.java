@@ -35,15 +35,15 @@ public abstract class NetworkSocket extends Descriptor {
   private static final Map<String, Integer> DEFAULTS = new LinkedHashMap<>();
 
   static {
-    DEFAULTS.put(option(SOL_SOCKET, SO_LINGER), -1);
-    DEFAULTS.put(option(IPPROTO_IP, IP_MULTICAST_TTL), 1);
-    DEFAULTS.put(option(IPPROTO_IP, IP_MULTICAST_LOOP), 1);
-    DEFAULTS.put(option(IPPROTO_IPV6, IPV6_MULTICAST_HOPS), 1);
-    DEFAULTS.put(option(IPPROTO_IPV6, IPV6_MULTICAST_LOOP), 1);
-    DEFAULTS.put(option(IPPROTO_TCP, TCP_KEEPIDLE), 7_200);
-    DEFAULTS.put(option(IPPROTO_TCP, TCP_KEEPINTVL), 75);
-    DEFAULTS.put(option(IPPROTO_TCP, TCP_KEEPCNT), 9);
-    DEFAULTS.put(option(IPPROTO_TCP, TCP_QUICKACK), 1);
+    DEFAULTS.put(optionKey(SOL_SOCKET, SO_LINGER), -1);
+    DEFAULTS.put(optionKey(IPPROTO_IP, IP_MULTICAST_TTL), 1);
+    DEFAULTS.put(optionKey(IPPROTO_IP, IP_MULTICAST_LOOP), 1);
+    DEFAULTS.put(optionKey(IPPROTO_IPV6, IPV6_MULTICAST_HOPS), 1);
+    DEFAULTS.put(optionKey(IPPROTO_IPV6, IPV6_MULTICAST_LOOP), 1);
+    DEFAULTS.put(optionKey(IPPROTO_TCP, TCP_KEEPIDLE), 7_200);
+    DEFAULTS.put(optionKey(IPPROTO_TCP, TCP_KEEPINTVL), 75);
+    DEFAULTS.put(optionKey(IPPROTO_TCP, TCP_KEEPCNT), 9);
+    DEFAULTS.put(optionKey(IPPROTO_TCP, TCP_QUICKACK), 1);
   }
 
   private static final byte[] LOCAL_IPV4 = {127, 0, 0, 1};
@@ -56,12 +56,12 @@ public abstract class NetworkSocket extends Descriptor {
   private InetSocketAddress local;
   private @Nullable InetSocketAddress remote;
 
-  NetworkSocket(LoopbackNetwork network, Owner owner, boolean isIpv6) {
+  NetworkSocket(LoopbackNetwork network, DescriptorOwner owner, boolean isIpv6) {
     super(owner);
     this.network = network;
     this.host = network.hostOf(owner);
     this.isIpv6 = isIpv6;
-    this.local = new InetSocketAddress(any(), 0);
+    this.local = new InetSocketAddress(wildcardAddress(), 0);
   }
 
   /** Returns {@code host} without its host name, since the kernel knows only addresses. */
@@ -77,21 +77,21 @@ public abstract class NetworkSocket extends Descriptor {
     }
   }
 
-  private static String option(int level, int name) {
+  private static String optionKey(int level, int name) {
     return level + " " + name;
   }
 
-  public final int get(int level, int name) {
-    String option = option(level, name);
+  public final int getOption(int level, int name) {
+    String option = optionKey(level, name);
     return options.getOrDefault(option, DEFAULTS.getOrDefault(option, 0));
   }
 
-  public final void set(int level, int name, int value) {
-    options.put(option(level, name), value);
+  public final void setOption(int level, int name, int value) {
+    options.put(optionKey(level, name), value);
   }
 
   /** Copies the options of the listening socket that accepted this one. */
-  final void inherit(NetworkSocket listener) {
+  final void inheritOptions(NetworkSocket listener) {
     options.putAll(listener.options);
   }
 
@@ -115,7 +115,7 @@ public abstract class NetworkSocket extends Descriptor {
   }
 
   /** Returns the wildcard address of this socket's address family. */
-  final InetAddress any() {
+  final InetAddress wildcardAddress() {
     return address(new byte[isIpv6 ? 16 : 4]);
   }
 
@@ -123,8 +123,8 @@ public abstract class NetworkSocket extends Descriptor {
     return local;
   }
 
-  void setLocal(InetSocketAddress own) {
-    local = own;
+  void setLocal(InetSocketAddress localAddress) {
+    local = localAddress;
   }
 
   public final @Nullable InetSocketAddress remote() {
@@ -143,12 +143,14 @@ public abstract class NetworkSocket extends Descriptor {
    * Returns whether this socket's bound address covers {@code host}, allowing for wildcards and
    * address families.
    */
-  boolean isAt(InetAddress host) {
-    InetAddress own = local.getAddress();
+  boolean isBoundTo(InetAddress host) {
+    InetAddress localAddress = local.getAddress();
     if (host instanceof Inet4Address ? isOnlyIpv6() : !isIpv6 && !host.isAnyLocalAddress()) {
       return false;
     }
-    return own.isAnyLocalAddress() || host.isAnyLocalAddress() || own.equals(host);
+    return localAddress.isAnyLocalAddress()
+        || host.isAnyLocalAddress()
+        || localAddress.equals(host);
   }
 
   /**
@@ -156,7 +158,7 @@ public abstract class NetworkSocket extends Descriptor {
    * same port. See ipv6(7).
    */
   private boolean isOnlyIpv6() {
-    return isIpv6 && get(IPPROTO_IPV6, IPV6_V6ONLY) != 0;
+    return isIpv6 && getOption(IPPROTO_IPV6, IPV6_V6ONLY) != 0;
   }
 
   /**
@@ -164,18 +166,18 @@ public abstract class NetworkSocket extends Descriptor {
    * SO_REUSEPORT.
    */
   boolean canSharePortWith(NetworkSocket other) {
-    boolean isApart = (isOnlyIpv6() && !other.isIpv6) || (other.isOnlyIpv6() && !isIpv6);
-    return isApart
-        || (hasBoth(other, SO_REUSEADDR) && !isListening())
-        || hasBoth(other, SO_REUSEPORT);
+    boolean hasDisjointFamily = (isOnlyIpv6() && !other.isIpv6) || (other.isOnlyIpv6() && !isIpv6);
+    return hasDisjointFamily
+        || (bothHaveOption(other, SO_REUSEADDR) && !isListening())
+        || bothHaveOption(other, SO_REUSEPORT);
   }
 
   public boolean isListening() {
     return false;
   }
 
-  private boolean hasBoth(NetworkSocket other, int name) {
-    return get(SOL_SOCKET, name) != 0 && other.get(SOL_SOCKET, name) != 0;
+  private boolean bothHaveOption(NetworkSocket other, int name) {
+    return getOption(SOL_SOCKET, name) != 0 && other.getOption(SOL_SOCKET, name) != 0;
   }
 
   /**
@@ -186,15 +188,15 @@ public abstract class NetworkSocket extends Descriptor {
     if (isBound()) {
       return -Errno.EINVAL;
     }
-    InetAddress own = host.isAnyLocalAddress() ? any() : withoutName(host);
-    if (!own.isAnyLocalAddress() && !canBindTo(own)) {
+    InetAddress localAddress = host.isAnyLocalAddress() ? wildcardAddress() : withoutName(host);
+    if (!localAddress.isAnyLocalAddress() && !canBindTo(localAddress)) {
       return -Errno.EADDRNOTAVAIL;
     }
-    int taken = takePort(own, port);
-    if (taken < 0) {
-      return taken;
+    int boundPort = reservePort(localAddress, port);
+    if (boundPort < 0) {
+      return boundPort;
     }
-    local = new InetSocketAddress(own, taken);
+    local = new InetSocketAddress(localAddress, boundPort);
     return 0;
   }
 
@@ -203,18 +205,18 @@ public abstract class NetworkSocket extends Descriptor {
   }
 
   /** Reserves a port in the protocol's port table. Returns the port or a negative errno. */
-  abstract int takePort(InetAddress host, int port);
+  abstract int reservePort(InetAddress host, int port);
 
   /** Binds this socket to an ephemeral port unless it has one. Returns false if none is free. */
   final boolean bindIfUnbound() {
-    return isBound() || bind(any(), 0) == 0;
+    return isBound() || bind(wildcardAddress(), 0) == 0;
   }
 
   /**
    * Prepares to connect: selects the source address of this socket, which must be bound. Returns
    * {@code to}, with a wildcard address replaced by the loopback address.
    */
-  InetSocketAddress reach(InetSocketAddress to) {
+  InetSocketAddress prepareConnect(InetSocketAddress to) {
     InetAddress host =
         withoutName(
             to.getAddress().isAnyLocalAddress()
@@ -236,11 +238,11 @@ public abstract class NetworkSocket extends Descriptor {
             && !destination.isLoopbackAddress()
             && !destination.isAnyLocalAddress()
             && (!destination.isMulticastAddress() || hasPrivateLoopback());
-    return host != null && usesHostAddress ? host.address() : loopbackLike(destination);
+    return host != null && usesHostAddress ? host.address() : loopbackOfSameFamily(destination);
   }
 
   /** Returns the loopback address of the same family as {@code host}. */
-  static InetAddress loopbackLike(InetAddress host) {
+  static InetAddress loopbackOfSameFamily(InetAddress host) {
     return address(host.getAddress().length == 4 ? LOCAL_IPV4 : LOCAL_IPV6);
   }
 }

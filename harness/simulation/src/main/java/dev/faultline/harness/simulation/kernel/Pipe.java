@@ -7,16 +7,16 @@ import java.util.function.Consumer;
 /** The buffer of a pipe or a FIFO, and its open ends. See pipe(7) and fifo(7). */
 public final class Pipe {
 
-  final Bytes content = new Bytes();
+  final ByteQueue content = new ByteQueue();
   private final List<PipeEnd> ends = new ArrayList<>();
 
   /** Opens an end that reads, writes, or does both. */
-  public PipeEnd open(Owner owner, boolean reads, boolean writes) {
+  public PipeEnd open(DescriptorOwner owner, boolean reads, boolean writes) {
     PipeEnd opened = new PipeEnd(owner, this, reads, writes);
     for (PipeEnd each : List.copyOf(ends)) {
-      if (each.isPartnerOf(opened)) {
-        opened.meetPartner();
-        each.meetPartner();
+      if (each.isPeerOf(opened)) {
+        opened.onPeerOpened();
+        each.onPeerOpened();
       }
     }
     ends.add(opened);
@@ -48,9 +48,9 @@ public final class Pipe {
   }
 
   /** Runs {@code notification} for each open end that can exchange data with {@code end}. */
-  void forPartners(PipeEnd end, Consumer<PipeEnd> notification) {
+  void forEachPeer(PipeEnd end, Consumer<PipeEnd> notification) {
     for (PipeEnd each : List.copyOf(ends)) {
-      if (each.isPartnerOf(end)) {
+      if (each.isPeerOf(end)) {
         notification.accept(each);
       }
     }

@@ -18,35 +18,35 @@ public final class PipeEnd extends Descriptor {
   private static final int PIPE_BUF = 1 << 12;
 
   private final Pipe pipe;
-  private final Bytes content;
+  private final ByteQueue content;
   private final boolean isReadEnd;
   private final boolean isWriteEnd;
-  private boolean hasMetPartner;
-  private @Nullable PipeEnd other;
+  private boolean hasPeerOpened;
+  private @Nullable PipeEnd writeEnd;
 
-  PipeEnd(Owner owner, Pipe pipe, boolean isReadEnd, boolean isWriteEnd) {
+  PipeEnd(DescriptorOwner owner, Pipe pipe, boolean isReadEnd, boolean isWriteEnd) {
     super(owner);
     this.pipe = pipe;
     this.content = pipe.content;
     this.isReadEnd = isReadEnd;
     this.isWriteEnd = isWriteEnd;
-    this.hasMetPartner = isReadEnd && isWriteEnd;
+    this.hasPeerOpened = isReadEnd && isWriteEnd;
   }
 
-  /** Creates a pipe and returns its read end, whose {@link #other} is the write end. */
-  public static PipeEnd create(Owner owner) {
+  /** Creates a pipe and returns its read end, whose {@link #writeEnd} is the write end. */
+  public static PipeEnd create(DescriptorOwner owner) {
     Pipe pipe = new Pipe();
-    PipeEnd source = pipe.open(owner, /* reads= */ true, /* writes= */ false);
-    source.other = pipe.open(owner, /* reads= */ false, /* writes= */ true);
-    return source;
+    PipeEnd readEnd = pipe.open(owner, /* reads= */ true, /* writes= */ false);
+    readEnd.writeEnd = pipe.open(owner, /* reads= */ false, /* writes= */ true);
+    return readEnd;
   }
 
   /** Returns the write end that {@link #create} opened together with this read end. */
-  public PipeEnd other() {
-    if (other == null) {
+  public PipeEnd writeEnd() {
+    if (writeEnd == null) {
       throw new IllegalStateException("this is not the read end of an anonymous pipe");
     }
-    return other;
+    return writeEnd;
   }
 
   @Override
@@ -54,7 +54,7 @@ public final class PipeEnd extends Descriptor {
     int events = 0;
     if (isReadEnd) {
       events |=
-          (content.size() > 0 ? POLLIN : 0) | (hasMetPartner && !pipe.hasWriter() ? POLLHUP : 0);
+          (content.size() > 0 ? POLLIN : 0) | (hasPeerOpened && !pipe.hasWriter() ? POLLHUP : 0);
     }
     if (isWriteEnd) {
       events |= (hasRoom() ? POLLOUT : 0) | (pipe.hasReader() ? 0 : POLLERR);
@@ -62,20 +62,20 @@ public final class PipeEnd extends Descriptor {
     return events;
   }
 
-  boolean isPartnerOf(PipeEnd end) {
+  boolean isPeerOf(PipeEnd end) {
     return (isReadEnd && end.isWriteEnd) || (isWriteEnd && end.isReadEnd);
   }
 
-  void meetPartner() {
-    if (!hasMetPartner) {
-      hasMetPartner = true;
+  void onPeerOpened() {
+    if (!hasPeerOpened) {
+      hasPeerOpened = true;
       changed();
     }
   }
 
   /** Returns whether an opposite end has been open, which is what open(2) of a FIFO waits for. */
-  public boolean hasMetPartner() {
-    return hasMetPartner;
+  public boolean hasPeerOpened() {
+    return hasPeerOpened;
   }
 
   public boolean isWriteEnd() {
@@ -106,7 +106,7 @@ public final class PipeEnd extends Descriptor {
     boolean hadRoom = hasRoom();
     int count = content.read(to);
     if (!hadRoom) {
-      pipe.forPartners(this, each -> each.changed(POLLOUT));
+      pipe.forEachPeer(this, each -> each.changed(POLLOUT));
     }
     return count;
   }
@@ -116,10 +116,10 @@ public final class PipeEnd extends Descriptor {
     return !isReadEnd || content.size() == 0 ? read(to) : content.peek(to);
   }
 
-  /** Discards up to {@code most} bytes from a wakeup pipe, and returns the number discarded. */
-  public int drain(int most) {
-    int count = content.drop(most);
-    pipe.forPartners(this, PipeEnd::changed);
+  /** Discards up to {@code maxBytes} bytes from a wakeup pipe, and returns the number discarded. */
+  public int drain(int maxBytes) {
+    int count = content.drop(maxBytes);
+    pipe.forEachPeer(this, PipeEnd::changed);
     return count;
   }
 
@@ -135,14 +135,14 @@ public final class PipeEnd extends Descriptor {
     if (count < Math.min(from.remaining(), PIPE_BUF)) {
       return -Errno.EAGAIN;
     }
-    content.add(Bytes.take(from, count));
-    pipe.forPartners(this, each -> each.changed(POLLIN));
+    content.add(ByteQueue.take(from, count));
+    pipe.forEachPeer(this, each -> each.changed(POLLIN));
     return count;
   }
 
   @Override
-  protected void closing() {
+  protected void onClose() {
     pipe.remove(this);
-    pipe.forPartners(this, PipeEnd::changed);
+    pipe.forEachPeer(this, PipeEnd::changed);
   }
 }

@@ -16,22 +16,23 @@ import java.util.Objects;
  */
 public final class Ports<S extends NetworkSocket> {
 
-  private static final int FIRST = 40_000;
-  private static final int LAST = 65_535;
+  private static final int MIN_EPHEMERAL_PORT = 40_000;
+  private static final int MAX_EPHEMERAL_PORT = 65_535;
 
   private final Map<Integer, List<S>> bound = new LinkedHashMap<>();
 
   /** The addresses that each host has ever bound with a fixed port, by the host's name. */
   private final SetMultimap<String, InetSocketAddress> everBound = LinkedHashMultimap.create();
 
-  private int last = FIRST;
+  private int lastEphemeralPort = MIN_EPHEMERAL_PORT;
 
   /** Returns the next unused ephemeral port, or 0 if all are in use. */
-  private int free() {
-    for (int tried = 0; tried <= LAST - FIRST; tried++) {
-      last = last == LAST ? FIRST : last + 1;
-      if (!bound.containsKey(last)) {
-        return last;
+  private int nextEphemeralPort() {
+    for (int tried = 0; tried <= MAX_EPHEMERAL_PORT - MIN_EPHEMERAL_PORT; tried++) {
+      lastEphemeralPort =
+          lastEphemeralPort == MAX_EPHEMERAL_PORT ? MIN_EPHEMERAL_PORT : lastEphemeralPort + 1;
+      if (!bound.containsKey(lastEphemeralPort)) {
+        return lastEphemeralPort;
       }
     }
     return 0;
@@ -44,17 +45,17 @@ public final class Ports<S extends NetworkSocket> {
    * @return the bound port, or a negative errno
    */
   int bind(S socket, InetAddress host, int port) {
-    int own = port == 0 ? free() : port;
-    if (own == 0
-        || onSameHost(socket, host, own).stream()
+    int chosenPort = port == 0 ? nextEphemeralPort() : port;
+    if (chosenPort == 0
+        || onSameHost(socket, host, chosenPort).stream()
             .anyMatch(other -> !other.canSharePortWith(socket))) {
       return -Errno.EADDRINUSE;
     }
     if (port != 0 && socket.host() != null) {
       everBound.put(socket.owner().name(), new InetSocketAddress(host, port));
     }
-    add(socket, own);
-    return own;
+    add(socket, chosenPort);
+    return chosenPort;
   }
 
   private void add(S socket, int port) {
@@ -62,20 +63,20 @@ public final class Ports<S extends NetworkSocket> {
   }
 
   /** Registers an accepted socket, which shares the port of its listening socket. */
-  void join(S socket) {
+  void addAccepted(S socket) {
     add(socket, socket.local().getPort());
   }
 
   /** Returns the sockets bound to {@code host} and {@code port}, oldest first. */
-  List<S> at(InetAddress host, int port) {
+  List<S> boundTo(InetAddress host, int port) {
     return bound.getOrDefault(port, List.of()).stream()
-        .filter(socket -> socket.isAt(host))
+        .filter(socket -> socket.isBoundTo(host))
         .toList();
   }
 
-  /** Like {@link #at(InetAddress, int)}, within the port space of {@code socket}. */
+  /** Like {@link #boundTo(InetAddress, int)}, within the port space of {@code socket}. */
   List<S> onSameHost(S socket, InetAddress address, int port) {
-    return at(address, port).stream()
+    return boundTo(address, port).stream()
         .filter(other -> Objects.equals(other.host(), socket.host()))
         .toList();
   }
@@ -98,16 +99,16 @@ public final class Ports<S extends NetworkSocket> {
     Host target = sender.network.hostAt(address);
     if (target != null) {
       boolean isTunnel = source == null || target.isForwarded();
-      InetAddress loopback = NetworkSocket.loopbackLike(address);
-      return at(port).stream()
+      InetAddress loopback = NetworkSocket.loopbackOfSameFamily(address);
+      return boundTo(port).stream()
           .filter(each -> target.equals(each.host()))
-          .filter(each -> each.isAt(address) || (isTunnel && each.isAt(loopback)))
+          .filter(each -> each.isBoundTo(address) || (isTunnel && each.isBoundTo(loopback)))
           .toList();
     }
     if (source != null && hasEverBound(source, to)) {
       return onSameHost(sender, address, port);
     }
-    return at(address, port).stream()
+    return boundTo(address, port).stream()
         .filter(each -> !each.hasPrivateLoopback() || Objects.equals(each.host(), source))
         .toList();
   }
@@ -120,12 +121,12 @@ public final class Ports<S extends NetworkSocket> {
   }
 
   /** Returns the sockets bound to {@code port} on any address. */
-  List<S> at(int port) {
+  List<S> boundTo(int port) {
     return List.copyOf(bound.getOrDefault(port, List.of()));
   }
 
   /** Returns the bound sockets that belong to {@code owner}. */
-  List<S> of(Owner owner) {
+  List<S> ownedBy(DescriptorOwner owner) {
     return bound.values().stream()
         .flatMap(List::stream)
         .filter(socket -> socket.owner().equals(owner))

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class SocketPaths {
 
   private final Ports<StreamSocket> ports = new Ports<>();
-  private final Map<Path, Integer> bound = new LinkedHashMap<>();
+  private final Map<Path, Integer> portsByPath = new LinkedHashMap<>();
 
   Ports<StreamSocket> ports() {
     return ports;
@@ -46,7 +46,7 @@ public final class SocketPaths {
     }
     int error = socket.bind(InetAddress.getLoopbackAddress(), 0);
     if (error == 0) {
-      bound.put(path(name), socket.local().getPort());
+      portsByPath.put(path(name), socket.local().getPort());
     }
     return error;
   }
@@ -56,7 +56,7 @@ public final class SocketPaths {
     if (!Files.exists(path(name))) {
       return -Errno.ENOENT;
     }
-    Integer port = bound.get(path(name));
+    Integer port = portsByPath.get(path(name));
     return port == null ? -Errno.ECONNREFUSED : socket.connect(LoopbackNetwork.loopback(port));
   }
 
@@ -64,8 +64,8 @@ public final class SocketPaths {
    * Returns the path for a socket's internal address, or an empty array for an unnamed socket such
    * as a client's.
    */
-  public byte[] of(@Nullable InetSocketAddress address) {
-    return bound.entrySet().stream()
+  public byte[] pathOf(@Nullable InetSocketAddress address) {
+    return portsByPath.entrySet().stream()
         .filter(entry -> address != null && entry.getValue() == address.getPort())
         .map(entry -> entry.getKey().toString().getBytes(StandardCharsets.UTF_8))
         .findFirst()

@@ -45,7 +45,7 @@ final class SocketTracer {
             from.local().getPort(),
             receiver,
             to.local().getPort());
-    tracer.happened(new TraceEvent.SegmentSent(now.getAsLong(), sender, id, flow, data));
+    tracer.onEvent(new TraceEvent.SegmentSent(now.getAsLong(), sender, id, flow, data));
     return new Arrival(id, to, arrival);
   }
 
@@ -64,8 +64,7 @@ final class SocketTracer {
     @Override
     public void run() {
       if (!receiver.isClosed()) {
-        tracer.happened(
-            new TraceEvent.SegmentArrived(now.getAsLong(), receiver.owner().name(), id));
+        tracer.onEvent(new TraceEvent.SegmentArrived(now.getAsLong(), receiver.owner().name(), id));
       }
       delivery.run();
     }
@@ -73,7 +72,7 @@ final class SocketTracer {
 
   /** Reports that a program has consumed {@code count} bytes from {@code reader}. */
   void read(int connection, boolean isFromClient, NetworkSocket reader, int count) {
-    tracer.happened(
+    tracer.onEvent(
         new TraceEvent.BytesRead(
             now.getAsLong(), reader.owner().name(), connection, isFromClient, count));
   }

@@ -52,7 +52,7 @@ public final class StreamSocket extends NetworkSocket {
   private enum State {
     NEW,
     LISTENING,
-    DIALLING,
+    CONNECTING,
     REFUSED,
     CONNECTED
   }
@@ -62,13 +62,13 @@ public final class StreamSocket extends NetworkSocket {
 
   // State of a listening socket.
 
-  private final Queue<StreamSocket> pending = new ArrayDeque<>();
+  private final Queue<StreamSocket> acceptQueue = new ArrayDeque<>();
   private int backlog;
 
   // State of a connected socket.
 
-  private final Lane lane;
-  private final Bytes received = new Bytes();
+  private final TcpFlow outgoing;
+  private final ByteQueue received = new ByteQueue();
 
   /**
    * The number of bytes that the peer has sent and this socket has not read, including bytes in
@@ -79,43 +79,44 @@ public final class StreamSocket extends NetworkSocket {
   private @Nullable StreamSocket peer;
 
   /** Applies call faults to this connection; null if both ends are on the same node. */
-  private CallInjector.@Nullable Connection calls;
+  private CallInjector.@Nullable Connection callFaults;
 
   /** The number of the connection in the trace, or 0 if there is no tracer. */
-  private int connection;
+  private int connectionId;
 
-  private Scheduler.@Nullable Timer givesUp;
+  private Scheduler.@Nullable Timer connectTimer;
 
   /** The pending errno that the next call reports (SO_ERROR), or 0. */
   private int error;
 
   /** Whether the successful connect has already been reported to the caller. */
-  private boolean isConnectionKnown;
+  private boolean isConnectReported;
 
-  private boolean hasEnded;
+  private boolean finReceived;
   private boolean isAccepted;
-  private boolean hasEndedFirst;
+  private boolean sentFinFirst;
   private boolean isReset;
   private boolean isOutputShut;
   private boolean isInputShut;
 
   private StreamSocket(
-      LoopbackNetwork network, Ports<StreamSocket> ports, Owner owner, boolean isIpv6) {
+      LoopbackNetwork network, Ports<StreamSocket> ports, DescriptorOwner owner, boolean isIpv6) {
     super(network, owner, isIpv6);
     this.ports = ports;
-    set(SOL_SOCKET, SO_SNDBUF, 1 << 13);
-    set(SOL_SOCKET, SO_RCVBUF, 1 << 16);
-    this.lane = new Lane(network, this::link, this::resetBothEnds);
+    setOption(SOL_SOCKET, SO_SNDBUF, 1 << 13);
+    setOption(SOL_SOCKET, SO_RCVBUF, 1 << 16);
+    this.outgoing = new TcpFlow(network, this::link, this::resetBothEnds);
   }
 
   /** Creates an unconnected TCP socket. */
-  public static StreamSocket create(LoopbackNetwork network, Owner owner, boolean isIpv6) {
-    return new StreamSocket(network, network.streams(), owner, isIpv6);
+  public static StreamSocket create(
+      LoopbackNetwork network, DescriptorOwner owner, boolean isIpv6) {
+    return new StreamSocket(network, network.tcpPorts(), owner, isIpv6);
   }
 
   /** Creates an unconnected Unix domain stream socket. See {@link SocketPaths}. */
-  public static StreamSocket createLocal(LoopbackNetwork network, Owner owner) {
-    return new StreamSocket(network, network.paths().ports(), owner, false);
+  public static StreamSocket createUnix(LoopbackNetwork network, DescriptorOwner owner) {
+    return new StreamSocket(network, network.unixPaths().ports(), owner, false);
   }
 
   /**
@@ -137,13 +138,13 @@ public final class StreamSocket extends NetworkSocket {
    */
   private @Nullable StreamSocket listener() {
     InetSocketAddress to = Objects.requireNonNull(remote());
-    List<StreamSocket> all =
+    List<StreamSocket> listeners =
         ports.reachable(this, to).stream().filter(StreamSocket::isListening).toList();
-    return all.isEmpty() ? null : all.get(local().getPort() % all.size());
+    return listeners.isEmpty() ? null : listeners.get(local().getPort() % listeners.size());
   }
 
   @Override
-  int takePort(InetAddress host, int port) {
+  int reservePort(InetAddress host, int port) {
     return ports.bind(this, host, port);
   }
 
@@ -156,16 +157,16 @@ public final class StreamSocket extends NetworkSocket {
   protected int events() {
     return switch (state) {
       case NEW -> POLLOUT | POLLHUP;
-      case LISTENING -> pending.isEmpty() ? 0 : POLLIN;
-      case DIALLING -> 0;
+      case LISTENING -> acceptQueue.isEmpty() ? 0 : POLLIN;
+      case CONNECTING -> 0;
       case REFUSED -> POLLIN | POLLOUT | POLLHUP | POLLRDHUP | (error != 0 ? POLLERR : 0);
       case CONNECTED -> {
-        boolean isInputOver = hasEnded || isInputShut || isReset;
-        boolean isOutputOver = isOutputShut || isReset;
-        yield (isInputOver || received.size() > 0 ? POLLIN : 0)
-            | (isInputOver ? POLLRDHUP : 0)
-            | (isOutputOver || room() > 0 ? POLLOUT : 0)
-            | (isInputOver && isOutputOver ? POLLHUP : 0)
+        boolean isInputClosed = finReceived || isInputShut || isReset;
+        boolean isOutputClosed = isOutputShut || isReset;
+        yield (isInputClosed || received.size() > 0 ? POLLIN : 0)
+            | (isInputClosed ? POLLRDHUP : 0)
+            | (isOutputClosed || sendWindow() > 0 ? POLLOUT : 0)
+            | (isInputClosed && isOutputClosed ? POLLHUP : 0)
             | (error != 0 ? POLLERR : 0);
       }
     };
@@ -174,9 +175,10 @@ public final class StreamSocket extends NetworkSocket {
   // Listening.
 
   /**
-   * Starts listening with a backlog of {@code most}. Returns 0 or a negative errno. See listen(2).
+   * Starts listening with a backlog of {@code backlogSize}. Returns 0 or a negative errno. See
+   * listen(2).
    */
-  public int listen(int most) {
+  public int listen(int backlogSize) {
     if (state != State.NEW && state != State.LISTENING) {
       return -Errno.EINVAL;
     }
@@ -191,7 +193,7 @@ public final class StreamSocket extends NetworkSocket {
       return -Errno.EADDRINUSE;
     }
     state = State.LISTENING;
-    backlog = most;
+    backlog = backlogSize;
     return 0;
   }
 
@@ -200,36 +202,37 @@ public final class StreamSocket extends NetworkSocket {
    * accept(2).
    */
   public @Nullable StreamSocket accept() {
-    return pending.poll();
+    return acceptQueue.poll();
   }
 
-  private void take(StreamSocket dialler) {
-    StreamSocket own = new StreamSocket(network, ports, owner(), isIpv6());
-    own.setLocal(Objects.requireNonNull(dialler.remote()));
-    own.setRemote(dialler.local());
-    own.inherit(this);
-    own.peer = dialler;
-    own.state = State.CONNECTED;
-    own.isConnectionKnown = true;
-    own.isAccepted = true;
-    ports.join(own);
-    dialler.peer = own;
-    Link link = dialler.link();
-    own.calls = link == null ? null : network.calls().connection(link, own::resetBothEnds);
-    dialler.calls = own.calls;
+  private void enqueueConnection(StreamSocket client) {
+    StreamSocket accepted = new StreamSocket(network, ports, owner(), isIpv6());
+    accepted.setLocal(Objects.requireNonNull(client.remote()));
+    accepted.setRemote(client.local());
+    accepted.inheritOptions(this);
+    accepted.peer = client;
+    accepted.state = State.CONNECTED;
+    accepted.isConnectReported = true;
+    accepted.isAccepted = true;
+    ports.addAccepted(accepted);
+    client.peer = accepted;
+    Link link = client.link();
+    accepted.callFaults =
+        link == null ? null : network.callInjector().connection(link, accepted::resetBothEnds);
+    client.callFaults = accepted.callFaults;
 
     SocketTracer tracer = network.tracer();
-    own.connection = tracer == null ? 0 : tracer.nextConnection();
-    dialler.connection = own.connection;
-    own.lane.send(0, dialler::connected);
-    pending.add(own);
+    accepted.connectionId = tracer == null ? 0 : tracer.nextConnection();
+    client.connectionId = accepted.connectionId;
+    accepted.outgoing.send(0, client::onConnected);
+    acceptQueue.add(accepted);
     changed();
   }
 
   // Connecting.
 
   /**
-   * Starts a non-blocking connect, whose completion or failure {@link #ready} reports. See
+   * Starts a non-blocking connect, whose completion or failure {@link #readyEvents} reports. See
    * connect(2).
    *
    * @return 0 if the attempt has started or an earlier attempt has since succeeded, or a negative
@@ -237,7 +240,7 @@ public final class StreamSocket extends NetworkSocket {
    */
   public int connect(InetSocketAddress to) {
     if (state != State.NEW) {
-      return state == State.DIALLING ? -Errno.EALREADY : finishConnecting();
+      return state == State.CONNECTING ? -Errno.EALREADY : finishConnecting();
     }
     if (!network.isReachable(to.getAddress())) {
       return -Errno.EHOSTUNREACH;
@@ -245,15 +248,16 @@ public final class StreamSocket extends NetworkSocket {
     if (!bindIfUnbound()) {
       return -Errno.EADDRNOTAVAIL;
     }
-    setRemote(reach(to));
-    state = State.DIALLING;
-    givesUp = network.scheduler().after(CONNECT_TIMEOUT_NANOS, () -> refuse(Errno.ETIMEDOUT));
-    dial(SYN_RETRY_NANOS);
+    setRemote(prepareConnect(to));
+    state = State.CONNECTING;
+    connectTimer =
+        network.scheduler().after(CONNECT_TIMEOUT_NANOS, () -> failConnect(Errno.ETIMEDOUT));
+    sendSyn(SYN_RETRY_NANOS);
     return 0;
   }
 
-  public boolean isDialling() {
-    return state == State.DIALLING;
+  public boolean isConnecting() {
+    return state == State.CONNECTING;
   }
 
   /**
@@ -263,56 +267,56 @@ public final class StreamSocket extends NetworkSocket {
    * @return 0 or a negative errno
    */
   public int finishConnecting() {
-    if (state == State.CONNECTED && !isConnectionKnown) {
-      isConnectionKnown = true;
+    if (state == State.CONNECTED && !isConnectReported) {
+      isConnectReported = true;
       return 0;
     }
     if (state != State.REFUSED) {
       return -Errno.EISCONN;
     }
     state = State.NEW;
-    int why = takeError();
-    return why == 0 ? -Errno.ECONNABORTED : -why;
+    int errno = takeError();
+    return errno == 0 ? -Errno.ECONNABORTED : -errno;
   }
 
-  private void dial(long retryNanos) {
-    lane.send(
+  private void sendSyn(long retryNanos) {
+    outgoing.send(
         0,
         () -> {
-          StreamSocket there = listener();
-          if (state != State.DIALLING || isClosed()) {
+          StreamSocket server = listener();
+          if (state != State.CONNECTING || isClosed()) {
             return;
           }
-          if (there == null) {
-            refuse(Errno.ECONNREFUSED);
-          } else if (there.pending.size() > there.backlog) {
-            network.scheduler().after(retryNanos, () -> dial(2 * retryNanos));
+          if (server == null) {
+            failConnect(Errno.ECONNREFUSED);
+          } else if (server.acceptQueue.size() > server.backlog) {
+            network.scheduler().after(retryNanos, () -> sendSyn(2 * retryNanos));
           } else {
-            there.take(this);
+            server.enqueueConnection(this);
           }
         });
   }
 
-  private void refuse(int why) {
-    if (state == State.DIALLING) {
+  private void failConnect(int errno) {
+    if (state == State.CONNECTING) {
       state = State.REFUSED;
-      error = why;
-      stopDialling();
+      error = errno;
+      cancelConnectTimer();
       changed();
     }
   }
 
-  private void stopDialling() {
-    if (givesUp != null) {
-      givesUp.cancel();
-      givesUp = null;
+  private void cancelConnectTimer() {
+    if (connectTimer != null) {
+      connectTimer.cancel();
+      connectTimer = null;
     }
   }
 
-  private void connected() {
-    if (state == State.DIALLING) {
+  private void onConnected() {
+    if (state == State.CONNECTING) {
       state = State.CONNECTED;
-      stopDialling();
+      cancelConnectTimer();
       changed();
     }
   }
@@ -322,8 +326,8 @@ public final class StreamSocket extends NetworkSocket {
   }
 
   /** Returns whether the connection has been reset or shut down in both directions. */
-  public boolean isOver() {
-    return isReset || (hasEnded && isOutputShut);
+  public boolean isDisconnected() {
+    return isReset || (finReceived && isOutputShut);
   }
 
   /** Returns whether the connection attempt has failed. {@link #takeError} returns the cause. */
@@ -333,7 +337,7 @@ public final class StreamSocket extends NetworkSocket {
 
   // Data transfer.
 
-  private int room() {
+  private int sendWindow() {
     return peer == null ? 0 : WINDOW_BYTES - peer.unread;
   }
 
@@ -344,7 +348,7 @@ public final class StreamSocket extends NetworkSocket {
         && !isClosed()
         && !isReset
         && !isOutputShut
-        && room() >= bytes;
+        && sendWindow() >= bytes;
   }
 
   @Override
@@ -354,9 +358,9 @@ public final class StreamSocket extends NetworkSocket {
 
   @Override
   public int takeError() {
-    int why = error;
+    int errno = error;
     error = 0;
-    return why;
+    return errno;
   }
 
   @Override
@@ -365,43 +369,45 @@ public final class StreamSocket extends NetworkSocket {
       return -takeError();
     }
     StreamSocket to = peer;
-    if (state == State.DIALLING) {
+    if (state == State.CONNECTING) {
       return -Errno.EAGAIN;
     }
     if (isClosed() || isReset || isOutputShut || to == null) {
       return -Errno.EPIPE;
     }
-    int count = Math.min(from.remaining(), room());
+    int count = Math.min(from.remaining(), sendWindow());
     if (count <= 0) {
       return from.hasRemaining() ? -Errno.EAGAIN : 0;
     }
-    byte[] piece = Bytes.take(from, count);
-    Runnable arrival = () -> to.arrived(piece);
+    byte[] segment = ByteQueue.take(from, count);
+    Runnable arrival = () -> to.onSegment(segment);
     SocketTracer tracer = network.tracer();
     if (tracer != null) {
-      arrival = tracer.send(connection, !isAccepted, this, to, piece, arrival);
+      arrival = tracer.send(connectionId, !isAccepted, this, to, segment, arrival);
     }
-    if (calls != null) {
+    if (callFaults != null) {
       CallInjector.Action action =
-          isAccepted ? calls.reply() : calls.request(ByteBuffer.wrap(piece), network.now());
+          isAccepted
+              ? callFaults.reply()
+              : callFaults.request(ByteBuffer.wrap(segment), network.now());
       if (!action.forwards()) {
         return count;
       }
-      lane.hold(action.delayNanos());
+      outgoing.delayFor(action.delayNanos());
     }
     to.unread += count;
-    lane.send(count, arrival);
+    outgoing.send(count, arrival);
     return count;
   }
 
-  private void arrived(byte[] piece) {
+  private void onSegment(byte[] segment) {
     if (isClosed()) {
       sendReset();
     } else if (isInputShut && isOutputShut) { // The socket is effectively closed.
       sendReset();
       reset();
     } else if (!isReset) {
-      received.add(piece);
+      received.add(segment);
       changed(POLLIN);
     }
   }
@@ -409,7 +415,7 @@ public final class StreamSocket extends NetworkSocket {
   @Override
   public int read(ByteBuffer to) {
     if (received.size() == 0) {
-      if (isClosed() || hasEnded) {
+      if (isClosed() || finReceived) {
         return 0;
       }
       if (error != 0) {
@@ -418,15 +424,15 @@ public final class StreamSocket extends NetworkSocket {
       if (isInputShut) {
         return 0;
       }
-      boolean isWaited = state == State.DIALLING || (state == State.CONNECTED && !isReset);
-      return isWaited ? -Errno.EAGAIN : state == State.REFUSED || isReset ? 0 : -Errno.ENOTCONN;
+      boolean wouldBlock = state == State.CONNECTING || (state == State.CONNECTED && !isReset);
+      return wouldBlock ? -Errno.EAGAIN : state == State.REFUSED || isReset ? 0 : -Errno.ENOTCONN;
     }
     boolean wasFull = unread >= WINDOW_BYTES;
     int count = received.read(to);
     unread -= count;
     SocketTracer tracer = network.tracer();
     if (tracer != null) {
-      tracer.read(connection, /* isFromClient= */ isAccepted, this, count);
+      tracer.read(connectionId, /* isFromClient= */ isAccepted, this, count);
     }
     if (wasFull && peer != null) {
       peer.changed(POLLOUT);
@@ -445,9 +451,9 @@ public final class StreamSocket extends NetworkSocket {
    */
   public int sendUrgent(byte data) {
     StreamSocket to = peer;
-    if (to != null && to.get(SOL_SOCKET, SO_OOBINLINE) != 0) {
+    if (to != null && to.getOption(SOL_SOCKET, SO_OOBINLINE) != 0) {
       to.unread++;
-      lane.send(1, () -> to.arrived(new byte[] {data}));
+      outgoing.send(1, () -> to.onSegment(new byte[] {data}));
     }
     return 1;
   }
@@ -458,11 +464,11 @@ public final class StreamSocket extends NetworkSocket {
   public int shutdown(boolean input, boolean output) {
     if (state == State.LISTENING && input) {
       state = State.NEW;
-      dropPending();
+      abortAcceptQueue();
       changed();
       return 0;
     }
-    if (state != State.CONNECTED || isOver()) {
+    if (state != State.CONNECTED || isDisconnected()) {
       changed(); // Linux wakes waiters even in this case.
       return -Errno.ENOTCONN;
     }
@@ -480,11 +486,11 @@ public final class StreamSocket extends NetworkSocket {
     StreamSocket to = peer;
     if (!isOutputShut && !isReset && to != null) {
       isOutputShut = true;
-      hasEndedFirst = !hasEnded;
-      lane.send(
+      sentFinFirst = !finReceived;
+      outgoing.send(
           0,
           () -> {
-            to.hasEnded = true;
+            to.finReceived = true;
             to.changed();
             changed(); // Linux wakes waiters when the FIN is acknowledged.
           });
@@ -494,18 +500,18 @@ public final class StreamSocket extends NetworkSocket {
   private void sendReset() {
     StreamSocket to = peer;
     if (to != null) {
-      lane.send(0, to::reset);
+      outgoing.send(0, to::reset);
     }
   }
 
   /** Handles an RST from the peer. */
   private void reset() {
-    if (state == State.CONNECTED && !isOver()) {
+    if (state == State.CONNECTED && !isDisconnected()) {
       isReset = true;
-      error = hasEnded ? Errno.EPIPE : Errno.ECONNRESET;
+      error = finReceived ? Errno.EPIPE : Errno.ECONNRESET;
       changed();
     }
-    refuse(Errno.ECONNREFUSED);
+    failConnect(Errno.ECONNREFUSED);
   }
 
   /** Returns the name of the node or client at the other end, or null if there is none. */
@@ -533,25 +539,25 @@ public final class StreamSocket extends NetworkSocket {
     }
   }
 
-  private void dropPending() {
-    List.copyOf(pending).forEach(StreamSocket::abort);
-    pending.clear();
+  private void abortAcceptQueue() {
+    List.copyOf(acceptQueue).forEach(StreamSocket::abort);
+    acceptQueue.clear();
   }
 
   @Override
-  protected void closing() {
-    if (calls != null && !isAccepted) {
-      calls.closed();
+  protected void onClose() {
+    if (callFaults != null && !isAccepted) {
+      callFaults.closed();
     }
-    stopDialling();
-    dropPending();
-    if (state == State.DIALLING || received.size() > 0 || get(SOL_SOCKET, SO_LINGER) == 0) {
+    cancelConnectTimer();
+    abortAcceptQueue();
+    if (state == State.CONNECTING || received.size() > 0 || getOption(SOL_SOCKET, SO_LINGER) == 0) {
       sendReset();
-      hasEndedFirst = false;
+      sentFinFirst = false;
     } else {
       shutOutput();
     }
-    if (isAccepted && hasEndedFirst && !isReset) {
+    if (isAccepted && sentFinFirst && !isReset) {
       network.scheduler().after(TIME_WAIT_NANOS, () -> ports.unbind(this));
     } else {
       ports.unbind(this);

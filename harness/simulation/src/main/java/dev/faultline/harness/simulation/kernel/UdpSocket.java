@@ -46,14 +46,14 @@ public final class UdpSocket extends NetworkSocket {
   private int receivedBytes;
 
   /** The local address before connect, which disconnect restores. */
-  private @Nullable InetSocketAddress before;
+  private @Nullable InetSocketAddress localBeforeConnect;
 
   private boolean isUnreachable;
 
-  public UdpSocket(LoopbackNetwork network, Owner owner, boolean isIpv6) {
+  public UdpSocket(LoopbackNetwork network, DescriptorOwner owner, boolean isIpv6) {
     super(network, owner, isIpv6);
-    set(SOL_SOCKET, SO_SNDBUF, BUFFER_BYTES);
-    set(SOL_SOCKET, SO_RCVBUF, BUFFER_BYTES);
+    setOption(SOL_SOCKET, SO_SNDBUF, BUFFER_BYTES);
+    setOption(SOL_SOCKET, SO_RCVBUF, BUFFER_BYTES);
   }
 
   @Override
@@ -62,8 +62,8 @@ public final class UdpSocket extends NetworkSocket {
   }
 
   @Override
-  int takePort(InetAddress host, int port) {
-    return network.datagrams().bind(this, host, port);
+  int reservePort(InetAddress host, int port) {
+    return network.udpPorts().bind(this, host, port);
   }
 
   @Override
@@ -87,29 +87,29 @@ public final class UdpSocket extends NetworkSocket {
     if (!bindIfUnbound()) {
       return -Errno.EAGAIN;
     }
-    before = local();
+    localBeforeConnect = local();
     // Programs find their own address by connecting to an outside one, which sends nothing.
     if (!network.isReachable(to.getAddress()) && !hasPrivateLoopback()) {
       return -Errno.EHOSTUNREACH;
     }
-    setRemote(reach(to));
+    setRemote(prepareConnect(to));
     return 0;
   }
 
   public void disconnect() {
     setRemote(null);
     isUnreachable = false;
-    if (before != null) {
-      setLocal(before);
-      before = null;
+    if (localBeforeConnect != null) {
+      setLocal(localBeforeConnect);
+      localBeforeConnect = null;
     }
   }
 
   @Override
   public int takeError() {
-    int why = isUnreachable ? Errno.ECONNREFUSED : 0;
+    int errno = isUnreachable ? Errno.ECONNREFUSED : 0;
     isUnreachable = false;
-    return why;
+    return errno;
   }
 
   // Multicast.
@@ -118,12 +118,12 @@ public final class UdpSocket extends NetworkSocket {
    * Joins or leaves a multicast group. Returns 0 or a negative errno. See IP_ADD_MEMBERSHIP in
    * ip(7).
    */
-  public int join(boolean joins, InetAddress group, @Nullable InetAddress source) {
-    Membership one = new Membership(group, source);
-    if (joins) {
-      return memberships.add(one) ? 0 : -Errno.EADDRINUSE;
+  public int setMembership(boolean isJoin, InetAddress group, @Nullable InetAddress source) {
+    Membership membership = new Membership(group, source);
+    if (isJoin) {
+      return memberships.add(membership) ? 0 : -Errno.EADDRINUSE;
     }
-    return memberships.remove(one) ? 0 : -Errno.EADDRNOTAVAIL;
+    return memberships.remove(membership) ? 0 : -Errno.EADDRNOTAVAIL;
   }
 
   private boolean acceptsMulticast(InetAddress group, InetAddress source) {
@@ -160,34 +160,34 @@ public final class UdpSocket extends NetworkSocket {
     }
     InetAddress from = sourceOfDatagram(target);
     Datagram sent =
-        new Datagram(new InetSocketAddress(from, local().getPort()), Bytes.take(data, length));
+        new Datagram(new InetSocketAddress(from, local().getPort()), ByteQueue.take(data, length));
     if (host.isMulticastAddress()) {
-      for (UdpSocket member : network.datagrams().at(host, target.getPort())) {
-        boolean isOwn = member.owner().equals(owner());
+      for (UdpSocket member : network.udpPorts().boundTo(host, target.getPort())) {
+        boolean isSameOwner = member.owner().equals(owner());
         if (member.acceptsMulticast(host, from)
-            && (!isOwn || get(IPPROTO_IP, IP_MULTICAST_LOOP) != 0)) {
+            && (!isSameOwner || getOption(IPPROTO_IP, IP_MULTICAST_LOOP) != 0)) {
           sendTo(member, sent);
         }
       }
     } else {
-      UdpSocket there = receiver(target, sent.from());
-      if (there == null) {
-        network.deliver(null, 0, this::isRefused);
+      UdpSocket recipient = receiver(target, sent.from());
+      if (recipient == null) {
+        network.deliverDatagram(null, 0, this::onPortUnreachable);
       } else {
-        sendTo(there, sent);
+        sendTo(recipient, sent);
       }
     }
     return length;
   }
 
   /**
-   * Returns the socket bound to {@code at} that receives a datagram from {@code from}: one that is
-   * connected to the sender, or else the most recently bound unconnected one. Returns null if there
-   * is neither.
+   * Returns the socket bound to {@code destination} that receives a datagram from {@code from}: one
+   * that is connected to the sender, or else the most recently bound unconnected one. Returns null
+   * if there is neither.
    */
-  private @Nullable UdpSocket receiver(InetSocketAddress at, InetSocketAddress from) {
+  private @Nullable UdpSocket receiver(InetSocketAddress destination, InetSocketAddress from) {
     UdpSocket found = null;
-    for (UdpSocket each : network.datagrams().reachable(this, at)) {
+    for (UdpSocket each : network.udpPorts().reachable(this, destination)) {
       if (from.equals(each.remote())) {
         return each;
       }
@@ -204,7 +204,7 @@ public final class UdpSocket extends NetworkSocket {
     boolean repliesToClient = // The client expects the reply from the address that it used.
         to.getAddress().isLoopbackAddress()
             && hasPrivateLoopback()
-            && network.datagrams().reachable(this, to).stream()
+            && network.udpPorts().reachable(this, to).stream()
                 .anyMatch(each -> each.host() == null);
     if (host != null && repliesToClient) {
       return host.address();
@@ -215,9 +215,9 @@ public final class UdpSocket extends NetworkSocket {
   }
 
   private void sendTo(UdpSocket to, Datagram sent) {
-    Runnable arrival = () -> to.arrived(sent);
+    Runnable arrival = () -> to.onDatagram(sent);
     SocketTracer tracer = network.tracer();
-    network.deliver(
+    network.deliverDatagram(
         LoopbackNetwork.link(owner(), to.owner()),
         sent.data().length,
         tracer == null
@@ -226,18 +226,18 @@ public final class UdpSocket extends NetworkSocket {
   }
 
   /** Handles an ICMP "port unreachable" error, which is reported only to a connected socket. */
-  private void isRefused() {
+  private void onPortUnreachable() {
     if (remote() != null && !isClosed()) {
       isUnreachable = true;
       changed();
     }
   }
 
-  private void arrived(Datagram datagram) {
-    InetSocketAddress only = remote();
+  private void onDatagram(Datagram datagram) {
+    InetSocketAddress connectedPeer = remote();
     if (!isClosed()
-        && (only == null || only.equals(datagram.from()))
-        && receivedBytes + datagram.data().length <= 2L * get(SOL_SOCKET, SO_RCVBUF)) {
+        && (connectedPeer == null || connectedPeer.equals(datagram.from()))
+        && receivedBytes + datagram.data().length <= 2L * getOption(SOL_SOCKET, SO_RCVBUF)) {
       received.add(datagram);
       receivedBytes += datagram.data().length;
       changed(POLLIN);
@@ -249,11 +249,11 @@ public final class UdpSocket extends NetworkSocket {
   /**
    * Returns the oldest queued datagram, or null if there is none.
    *
-   * @param leaves whether to leave the datagram in the queue, like MSG_PEEK
+   * @param peek whether to leave the datagram in the queue, like MSG_PEEK
    */
-  public @Nullable Datagram next(boolean leaves) {
-    Datagram first = leaves ? received.peek() : received.poll();
-    if (first != null && !leaves) {
+  public @Nullable Datagram next(boolean peek) {
+    Datagram first = peek ? received.peek() : received.poll();
+    if (first != null && !peek) {
       receivedBytes -= first.data().length;
     }
     return first;
@@ -264,7 +264,7 @@ public final class UdpSocket extends NetworkSocket {
     if (isUnreachable) {
       return -takeError();
     }
-    Datagram first = next(/* leaves= */ false);
+    Datagram first = next(/* peek= */ false);
     if (first == null) {
       return -Errno.EAGAIN;
     }
@@ -285,7 +285,7 @@ public final class UdpSocket extends NetworkSocket {
   }
 
   @Override
-  protected void closing() {
-    network.datagrams().unbind(this);
+  protected void onClose() {
+    network.udpPorts().unbind(this);
   }
 }

@@ -4,8 +4,8 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.Membership;
@@ -47,11 +47,11 @@ public abstract class ClientHost implements AutoCloseable {
      *
      * @throws EnvironmentException if this JVM cannot run such a host
      */
-    ClientHost create(SystemUnderTest system, Surroundings surroundings)
+    ClientHost create(SystemUnderTest system, SimulationContext context)
         throws EnvironmentException;
 
     /** Runs the event loop; see {@link ProgramLoop#runToEnd}. */
-    void runUntil(VirtualScheduler scheduler, BooleanSupplier isOver) throws EnvironmentException;
+    void runUntil(VirtualScheduler scheduler, BooleanSupplier isDone) throws EnvironmentException;
   }
 
   /**
@@ -80,16 +80,15 @@ public abstract class ClientHost implements AutoCloseable {
    * @param now returns the current virtual time in nanoseconds, including the time that the running
    *     task has used
    */
-  protected ClientHost(Surroundings surroundings, LongSupplier now) {
+  protected ClientHost(SimulationContext context, LongSupplier now) {
     // Network deliveries run no program code.
-    Scheduler anyThread = surroundings.scheduler().forAnyThread();
+    Scheduler anyThread = context.scheduler().forAnyThread();
     this.links =
         new SimulatedNetwork(
-            anyThread, surroundings.randomStream("network"), surroundings.settings().calm());
+            anyThread, context.randomStream("network"), context.faultRates().withDriftOnly());
     this.network = new LoopbackNetwork(anyThread, links, now);
-    this.tls =
-        surroundings.certificates().map(each -> each.client(surroundings.randomStream("tls")));
-    if (surroundings.watch() instanceof Tracer tracer) {
+    this.tls = context.certificates().map(each -> each.client(context.randomStream("tls")));
+    if (context.watch() instanceof Tracer tracer) {
       network.setTracer(tracer);
     }
   }
@@ -130,8 +129,8 @@ public abstract class ClientHost implements AutoCloseable {
   /** Prepares the probes. Called once, before any of the methods below. */
   public abstract void start(Setup setup) throws IOException;
 
-  /** Applies the background fault rates in {@code settings} to nodes that share this host's JVM. */
-  public void setFaultRates(SimulatorFaultRates settings) {}
+  /** Applies the background fault rates in {@code rates} to nodes that share this host's JVM. */
+  public void setFaultRates(SimulatorFaultRates rates) {}
 
   /** Returns the system's clients. Each of their calls completes within {@code timeout}. */
   public abstract ClientFactory clients(Duration timeout);
@@ -155,7 +154,7 @@ public abstract class ClientHost implements AutoCloseable {
   public abstract CompletionStage<String> metrics(String node, Duration timeout);
 
   /** Runs an action of a custom fault, which may block. */
-  public abstract <T> CompletionStage<T> carryOut(Callable<T> task);
+  public abstract <T> CompletionStage<T> runBlocking(Callable<T> task);
 
   /** Stops the clients and probes. May be called even if {@link #start} was not, or failed. */
   @Override

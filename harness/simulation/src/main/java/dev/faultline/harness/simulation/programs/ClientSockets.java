@@ -4,9 +4,9 @@ import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
 
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.simulation.kernel.DescriptorOwner;
 import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
-import dev.faultline.harness.simulation.kernel.Owner;
 import dev.faultline.harness.simulation.kernel.StreamSocket;
 import dev.faultline.workloads.grpc.ClientLoop;
 import java.net.InetSocketAddress;
@@ -18,29 +18,29 @@ import java.util.Queue;
 /**
  * Gives event-driven clients, which need no threads, sockets and timers on the simulated network.
  */
-public record ClientSockets(LoopbackNetwork network, Owner owner) implements ClientLoop {
+public record ClientSockets(LoopbackNetwork network, DescriptorOwner owner) implements ClientLoop {
 
   private static final int MAX_BYTES = 1 << 16;
 
   @Override
-  public Wire dial(InetSocketAddress server, Listener listener) {
+  public ClientSocket dial(InetSocketAddress server, Listener listener) {
     return new Connection(
         StreamSocket.create(network, owner, /* isIpv6= */ false), server, listener);
   }
 
   @Override
-  public Runnable after(Duration delay, Runnable task) {
+  public Runnable schedule(Duration delay, Runnable task) {
     Scheduler.Timer timer = network.scheduler().after(delay.toNanos(), task);
     return timer::cancel;
   }
 
-  private static final class Connection implements Wire {
+  private static final class Connection implements ClientSocket {
 
     private final StreamSocket socket;
     private final InetSocketAddress server;
     private final Listener listener;
     private final Queue<ByteBuffer> unsent = new ArrayDeque<>();
-    private boolean isUp;
+    private boolean isConnected;
 
     Connection(StreamSocket socket, InetSocketAddress server, Listener listener) {
       this.socket = socket;
@@ -51,19 +51,19 @@ public record ClientSockets(LoopbackNetwork network, Owner owner) implements Cli
     }
 
     private void changed(int ready) {
-      if (!isUp && !socket.isDialling() && !socket.isClosed()) {
+      if (!isConnected && !socket.isConnecting() && !socket.isClosed()) {
         int error = socket.finishConnecting();
         if (error < 0) {
-          breakOff(error);
+          closeAndNotify(error);
           return;
         }
-        isUp = true;
+        isConnected = true;
         listener.connected();
       }
-      if (isUp && (ready & POLLOUT) != 0) {
+      if (isConnected && (ready & POLLOUT) != 0) {
         write();
       }
-      if (isUp && (ready & POLLIN) != 0) {
+      if (isConnected && (ready & POLLIN) != 0) {
         read();
       }
     }
@@ -77,17 +77,17 @@ public record ClientSockets(LoopbackNetwork network, Owner owner) implements Cli
         } else if (count == -Errno.EAGAIN) {
           return;
         } else {
-          breakOff(count);
+          closeAndNotify(count);
         }
       }
     }
 
-    private void breakOff(int error) {
+    private void closeAndNotify(int error) {
       close();
       if (error == 0) {
         listener.closedByServer("the server closed the connection: " + server);
       } else {
-        listener.broken(Errno.text(error) + ": " + server);
+        listener.connectionFailed(Errno.message(error) + ": " + server);
       }
     }
 

@@ -12,5 +12,5 @@ public interface DelegateThread {
    * which the helper is itself waiting. The value changes as long as the tasks make progress. May
    * be called from any thread.
    */
-  long usedNanos();
+  long cpuTimeNanos();
 }

@@ -73,9 +73,10 @@ final class DirectorySnapshot {
     try (InputStream in = Files.newInputStream(file)) {
       for (int count; (count = in.readNBytes(buffer, 0, buffer.length)) > 0; size += count) {
         Arrays.fill(buffer, count, buffer.length, (byte) 0);
-        for (int at = 0; at < count; at += BLOCK_BYTES) {
-          if (!Arrays.equals(buffer, at, at + BLOCK_BYTES, ZEROS, 0, BLOCK_BYTES)) {
-            blocks.put(size + at, Arrays.copyOfRange(buffer, at, at + BLOCK_BYTES));
+        for (int position = 0; position < count; position += BLOCK_BYTES) {
+          if (!Arrays.equals(buffer, position, position + BLOCK_BYTES, ZEROS, 0, BLOCK_BYTES)) {
+            blocks.put(
+                size + position, Arrays.copyOfRange(buffer, position, position + BLOCK_BYTES));
           }
         }
       }
@@ -90,32 +91,32 @@ final class DirectorySnapshot {
     List<FileLoss> losses = new ArrayList<>();
     for (String name : names) {
       Contents written = files.getOrDefault(name, Contents.ABSENT);
-      Contents left = after.files.getOrDefault(name, Contents.ABSENT);
-      List<ByteRange> ranges = lostRanges(written, left);
-      if (written.size != left.size || !ranges.isEmpty()) {
+      Contents surviving = after.files.getOrDefault(name, Contents.ABSENT);
+      List<ByteRange> ranges = lostRanges(written, surviving);
+      if (written.size != surviving.size || !ranges.isEmpty()) {
         byte[] sample = ranges.isEmpty() ? new byte[0] : sample(written, ranges.getFirst());
-        losses.add(new FileLoss(name, written.size, left.size, ranges, sample));
+        losses.add(new FileLoss(name, written.size, surviving.size, ranges, sample));
       }
     }
     return losses;
   }
 
-  private static List<ByteRange> lostRanges(Contents written, Contents left) {
-    long common = Math.max(0, Math.min(written.size, left.size));
+  private static List<ByteRange> lostRanges(Contents written, Contents surviving) {
+    long commonSize = Math.max(0, Math.min(written.size, surviving.size));
     SortedSet<Long> offsets = new TreeSet<>(written.blocks.keySet());
-    offsets.addAll(left.blocks.keySet());
+    offsets.addAll(surviving.blocks.keySet());
     List<ByteRange> ranges = new ArrayList<>();
-    for (long offset : offsets.headSet(common)) {
+    for (long offset : offsets.headSet(commonSize)) {
       byte[] before = written.block(offset);
-      byte[] after = left.block(offset);
+      byte[] after = surviving.block(offset);
       for (int i = Arrays.mismatch(before, after); i >= 0 && i < BLOCK_BYTES; i++) {
-        if (before[i] != after[i] && offset + i < common) {
+        if (before[i] != after[i] && offset + i < commonSize) {
           add(ranges, offset + i, offset + i + 1);
         }
       }
     }
-    if (written.size > common) {
-      add(ranges, common, written.size);
+    if (written.size > commonSize) {
+      add(ranges, commonSize, written.size);
     }
     return ranges;
   }
@@ -128,8 +129,8 @@ final class DirectorySnapshot {
   private static byte[] sample(Contents contents, ByteRange range) {
     byte[] sample = new byte[(int) Math.min(SAMPLE_BYTES, range.to() - range.from())];
     for (int i = 0; i < sample.length; i++) {
-      long at = range.from() + i;
-      sample[i] = contents.block(at - at % BLOCK_BYTES)[(int) (at % BLOCK_BYTES)];
+      long position = range.from() + i;
+      sample[i] = contents.block(position - position % BLOCK_BYTES)[(int) (position % BLOCK_BYTES)];
     }
     return sample;
   }

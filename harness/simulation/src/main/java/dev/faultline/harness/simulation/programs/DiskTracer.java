@@ -37,13 +37,13 @@ final class DiskTracer implements CrashModel.Listener {
 
   @Override
   public void beforeChange(String call, Path file, long offset, long length) throws IOException {
-    tracer.happened(
+    tracer.onEvent(
         new TraceEvent.FileChanged(now.getAsLong(), node, call, name(file), offset, length));
   }
 
   @Override
   public void beforeRename(Path from, Path to) throws IOException {
-    tracer.happened(new TraceEvent.FileRenamed(now.getAsLong(), node, name(from), name(to)));
+    tracer.onEvent(new TraceEvent.FileRenamed(now.getAsLong(), node, name(from), name(to)));
   }
 
   /** Returns the name in the data directory of a path, which may be a link in {@code /proc}. */
@@ -62,14 +62,14 @@ final class DiskTracer implements CrashModel.Listener {
   CrashModel.Sync beginSync(CrashModel.Sync sync, Path file) throws IOException {
     CrashModel.Sync unique = sync.and(CrashModel.Sync.NONE);
     pending.add(new PendingSync(unique, ++syncs));
-    tracer.happened(new TraceEvent.SyncBegan(now.getAsLong(), node, syncs, name(file)));
+    tracer.onEvent(new TraceEvent.SyncBegan(now.getAsLong(), node, syncs, name(file)));
     return unique;
   }
 
   void endSync(CrashModel.Sync sync, boolean succeeded) {
     for (int i = 0; i < pending.size(); i++) {
       if (pending.get(i).sync.equals(sync)) {
-        tracer.happened(
+        tracer.onEvent(
             new TraceEvent.SyncEnded(now.getAsLong(), node, pending.remove(i).id, succeeded));
         return;
       }
@@ -88,7 +88,7 @@ final class DiskTracer implements CrashModel.Listener {
     pending.clear();
     long nanos = now.getAsLong();
     List<TraceEvent.FileLoss> losses = before.lossesIn(new DirectorySnapshot(directory));
-    tracer.happened(new TraceEvent.PowerLost(nanos, node, losses));
+    tracer.onEvent(new TraceEvent.PowerLost(nanos, node, losses));
     for (TraceEvent.FileLoss loss : losses) {
       if (!tracer.allows(
           new InjectedFault(nanos, InjectedFault.Kind.LOST_WRITE, node, loss.file(), 0))) {

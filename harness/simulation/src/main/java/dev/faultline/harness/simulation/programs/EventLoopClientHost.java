@@ -4,8 +4,8 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.NodeProbes;
 import dev.faultline.harness.cluster.RoleStatusProbe;
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.simulation.Surroundings;
-import dev.faultline.harness.system.DrivenSystem;
+import dev.faultline.harness.simulation.SimulationContext;
+import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.HealthCheck;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
@@ -13,8 +13,8 @@ import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.SystemUnderTest.StatusProbe;
 import dev.faultline.harness.system.driver.EventLoopHttp;
-import dev.faultline.harness.system.driver.HttpAnswer;
 import dev.faultline.harness.system.driver.HttpDriver;
+import dev.faultline.harness.system.driver.HttpReply;
 import dev.faultline.harness.system.driver.NoDriver;
 import dev.faultline.harness.system.etcd.EtcdDriver;
 import dev.faultline.harness.system.etcd.EtcdMembership;
@@ -59,14 +59,14 @@ public final class EventLoopClientHost extends ClientHost {
         }
 
         @Override
-        public ClientHost create(SystemUnderTest system, Surroundings surroundings) {
-          return new EventLoopClientHost(system, surroundings);
+        public ClientHost create(SystemUnderTest system, SimulationContext context) {
+          return new EventLoopClientHost(system, context);
         }
 
         @Override
-        public void runUntil(VirtualScheduler scheduler, BooleanSupplier isOver)
+        public void runUntil(VirtualScheduler scheduler, BooleanSupplier isDone)
             throws EnvironmentException {
-          new ProgramLoop(scheduler, isOver).runToEnd();
+          new ProgramLoop(scheduler, isDone).runToEnd();
         }
       };
 
@@ -89,18 +89,18 @@ public final class EventLoopClientHost extends ClientHost {
   private Map<String, InetSocketAddress> metrics = Map.of();
   private @Nullable StatusProbe statusProbe;
 
-  private EventLoopClientHost(SystemUnderTest system, Surroundings surroundings) {
-    super(surroundings, surroundings.scheduler()::nowNanos);
+  private EventLoopClientHost(SystemUnderTest system, SimulationContext context) {
+    super(context, context.scheduler()::nowNanos);
     this.system = system;
     this.driver = driverOf(system);
-    this.scheduler = surroundings.scheduler();
+    this.scheduler = context.scheduler();
   }
 
   /** Returns whether the clients and probes of {@code system} can run on the event loop. */
   public static boolean supports(SystemUnderTest system) {
     Roles roles = system.roles(List.of());
     boolean queriesNeedThreads =
-        system instanceof DrivenSystem driven
+        system instanceof DriverBackedSystem driven
             && driven.roleQueries().targets().values().stream()
                 .anyMatch(target -> !(target.driver() instanceof HttpDriver));
     return supportsDriver(system)
@@ -112,13 +112,13 @@ public final class EventLoopClientHost extends ClientHost {
 
   private static boolean supportsDriver(SystemUnderTest system) {
     SystemDriver driver = driverOf(system);
-    return system instanceof DrivenSystem
+    return system instanceof DriverBackedSystem
         ? driver instanceof EtcdDriver || driver instanceof HttpDriver || driver instanceof NoDriver
         : system instanceof EtcdSystem;
   }
 
   private static SystemDriver driverOf(SystemUnderTest system) {
-    return system instanceof DrivenSystem driven ? driven.driver() : system;
+    return system instanceof DriverBackedSystem driven ? driven.driver() : system;
   }
 
   @Override
@@ -130,11 +130,12 @@ public final class EventLoopClientHost extends ClientHost {
     statusProbe = RoleStatusProbe.of(system, clients, this::statusProbe);
   }
 
-  private StatusProbe statusProbe(SystemUnderTest ofRole, Map<String, InetSocketAddress> nodes) {
-    return switch (driverOf(ofRole)) {
+  private StatusProbe statusProbe(
+      SystemUnderTest roleSystem, Map<String, InetSocketAddress> nodes) {
+    return switch (driverOf(roleSystem)) {
       case EtcdDriver etcd -> etcd.statusProbe(new EventLoopEtcdClients.Calls(grpcLoop, nodes));
-      case HttpDriver requests -> requests.statusProbe(httpLoop, nodes);
-      default -> throw new IllegalStateException(ofRole.name() + " needs threads");
+      case HttpDriver httpDriver -> httpDriver.statusProbe(httpLoop, nodes);
+      default -> throw new IllegalStateException(roleSystem.name() + " needs threads");
     };
   }
 
@@ -142,24 +143,25 @@ public final class EventLoopClientHost extends ClientHost {
   public ClientFactory clients(Duration timeout) {
     return switch (driver) {
       case EtcdDriver unused -> new EventLoopEtcdClients(grpcLoop, clients, timeout);
-      case HttpDriver requests -> httpClients((DrivenSystem) system, requests, timeout);
+      case HttpDriver httpDriver -> httpClients((DriverBackedSystem) system, httpDriver, timeout);
       case NoDriver none -> none.clients(clients, timeout);
       default -> throw new IllegalStateException(driver + " needs threads");
     };
   }
 
-  private ClientFactory httpClients(DrivenSystem driven, HttpDriver requests, Duration timeout) {
+  private ClientFactory httpClients(
+      DriverBackedSystem driven, HttpDriver httpDriver, Duration timeout) {
     return driven
         .roleQueries()
         .addTo(
-            requests.clients(httpLoop, driven.ofClientNodes(clients), timeout),
+            httpDriver.clients(httpLoop, driven.filterClientNodes(clients), timeout),
             clients,
-            (ofRole, nodes) -> ((HttpDriver) ofRole).clients(httpLoop, nodes, timeout));
+            (roleDriver, nodes) -> ((HttpDriver) roleDriver).clients(httpLoop, nodes, timeout));
   }
 
   @Override
   public Membership membership(Map<String, NodeAddresses> nodes) {
-    return EtcdMembership.over(
+    return EtcdMembership.create(
         new EventLoopEtcdClients.Calls(grpcLoop, clients), nodes, grpcLoop.scheme() + "://");
   }
 
@@ -201,13 +203,13 @@ public final class EventLoopClientHost extends ClientHost {
           public void received(byte[] data, int length) {}
 
           @Override
-          public void broken(String why) {
-            accepted.completeExceptionally(new ConnectException(why));
+          public void connectionFailed(String reason) {
+            accepted.completeExceptionally(new ConnectException(reason));
           }
         };
-    ClientLoop.Wire wire = loop.dial(server, listener);
+    ClientLoop.ClientSocket wire = loop.dial(server, listener);
     Runnable cancelTimer =
-        loop.after(NodeProbes.TIMEOUT, () -> listener.broken("no connection in time"));
+        loop.schedule(NodeProbes.TIMEOUT, () -> listener.connectionFailed("no connection in time"));
     return accepted.whenComplete((unused, failure) -> {
       cancelTimer.run();
       wire.close();
@@ -225,11 +227,11 @@ public final class EventLoopClientHost extends ClientHost {
             Map.of("Connection", "close"),
             "",
             timeout)
-        .thenCompose((HttpAnswer answer) ->
-            answer.statusCode() / 100 == 2
-                ? CompletableFuture.completedFuture(answer.body())
+        .thenCompose((HttpReply response) ->
+            response.statusCode() / 100 == 2
+                ? CompletableFuture.completedFuture(response.body())
                 : CompletableFuture.failedFuture(
-                    new IOException(location + " answers with status " + answer.statusCode())));
+                    new IOException(location + " answers with status " + response.statusCode())));
   }
 
   @Override
@@ -288,7 +290,7 @@ public final class EventLoopClientHost extends ClientHost {
   }
 
   @Override
-  public <T> CompletionStage<T> carryOut(Callable<T> task) {
+  public <T> CompletionStage<T> runBlocking(Callable<T> task) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException("custom faults require simulated threads"));
   }

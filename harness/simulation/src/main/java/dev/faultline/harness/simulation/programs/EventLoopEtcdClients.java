@@ -1,10 +1,10 @@
 package dev.faultline.harness.simulation.programs;
 
 import com.google.protobuf.Message;
-import dev.faultline.harness.system.DrivenSystem;
+import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.etcd.EtcdCalls;
+import dev.faultline.harness.system.etcd.EtcdAdminTransport;
 import dev.faultline.harness.system.etcd.EtcdDriver;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
@@ -48,12 +48,12 @@ public record EventLoopEtcdClients(
 
   /** Returns the driver of {@code system} if it is an etcd driver, or else empty. */
   public static Optional<EtcdDriver> etcd(SystemUnderTest system) {
-    SystemDriver driver = system instanceof DrivenSystem driven ? driven.driver() : system;
+    SystemDriver driver = system instanceof DriverBackedSystem driven ? driven.driver() : system;
     return driver instanceof EtcdDriver etcd ? Optional.of(etcd) : Optional.empty();
   }
 
   /** Makes etcd RPCs to the nodes over one persistent connection per node. */
-  public static final class Calls implements EtcdCalls {
+  public static final class Calls implements EtcdAdminTransport {
 
     private final Map<String, GrpcTransport> nodes = new LinkedHashMap<>();
 
@@ -65,7 +65,7 @@ public record EventLoopEtcdClients(
     @Override
     public <Q extends Message, A> CompletionStage<A> call(
         String node, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-      return Objects.requireNonNull(nodes.get(node), node).ask(method, request, timeout);
+      return Objects.requireNonNull(nodes.get(node), node).unaryCall(method, request, timeout);
     }
 
     @Override

@@ -43,30 +43,32 @@ final class HangDetector {
   private @Nullable Task task;
 
   /** The CPU time of the task's thread when the task was first seen. */
-  private long startedNanos;
+  private long startCpuNanos;
 
-  private long usedNanos;
+  private long lastCpuNanos;
   private int idleChecks;
 
   /**
    * Checks whether the currently running task is making progress.
    *
-   * @param ownNanos the CPU time of the task's thread
-   * @param delegateNanos the CPU time of the {@link DelegateThread} that the thread is waiting for,
-   *     or 0 if there is none
+   * @param threadCpuNanos the CPU time of the task's thread
+   * @param delegateCpuNanos the CPU time of the {@link DelegateThread} that the thread is waiting
+   *     for, or 0 if there is none
    */
-  State check(Task now, long ownNanos, long delegateNanos) {
-    long used = ownNanos + delegateNanos;
-    boolean isNew = !now.equals(task);
+  State check(Task current, long threadCpuNanos, long delegateCpuNanos) {
+    long totalCpuNanos = threadCpuNanos + delegateCpuNanos;
+    boolean isNew = !current.equals(task);
     if (isNew) {
-      task = now;
-      startedNanos = ownNanos;
+      task = current;
+      startCpuNanos = threadCpuNanos;
     }
     // The sum can decrease when the delegate changes.
-    if (isNew || Math.abs(used - usedNanos) >= MIN_PROGRESS_NANOS) {
-      usedNanos = used;
+    if (isNew || Math.abs(totalCpuNanos - lastCpuNanos) >= MIN_PROGRESS_NANOS) {
+      lastCpuNanos = totalCpuNanos;
       idleChecks = 0;
-      return ownNanos - startedNanos >= MAX_CPU_TIME.toNanos() ? State.BUSY : State.PROGRESSING;
+      return threadCpuNanos - startCpuNanos >= MAX_CPU_TIME.toNanos()
+          ? State.BUSY
+          : State.PROGRESSING;
     }
     return ++idleChecks >= MAX_IDLE_CHECKS ? State.BLOCKED : State.PROGRESSING;
   }

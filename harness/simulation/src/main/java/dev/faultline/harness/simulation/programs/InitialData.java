@@ -7,8 +7,8 @@ import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulatedNetwork;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeWatch;
@@ -57,7 +57,7 @@ final class InitialData {
    * Returns the files that {@code launch} writes into an empty working directory. Must be called
    * before the programs of a run start.
    *
-   * @param inputs see {@link Surroundings#inputs}
+   * @param inputs see {@link SimulationContext#inputDirectories}
    * @throws EnvironmentException if the command fails
    */
   static synchronized InitialData of(String node, Launch launch, List<Path> inputs)
@@ -83,22 +83,22 @@ final class InitialData {
 
   /** Adds the files to {@code directory}. Files that it already has are kept. */
   void copyTo(Path directory, ClusterEvents events) throws IOException {
-    SparseCopy.tree(data, directory);
+    SparseCopy.copyTree(data, directory);
     nondeterminism.forEach(events::mayNotReproduce);
   }
 
   private void execute(String node, Launch launch, List<Path> inputs)
       throws EnvironmentException, IOException {
     VirtualScheduler scheduler = new VirtualScheduler();
-    SimulatorFaultRates calm = SimulatorFaultRates.CALM;
+    SimulatorFaultRates noFaults = SimulatorFaultRates.CALM;
     Path logs = Files.createDirectory(scratch.path().resolve("logs"));
     Path log = Files.createFile(logs.resolve("init.log"));
-    Surroundings surroundings =
-        new Surroundings(
+    SimulationContext context =
+        new SimulationContext(
             scheduler,
             SEED,
             List.of(),
-            calm,
+            noFaults,
             new Warnings(),
             NodeWatch.NONE,
             logs,
@@ -106,11 +106,11 @@ final class InitialData {
             false,
             Optional.empty());
     SimulatedNetwork links =
-        new SimulatedNetwork(scheduler, surroundings.randomStream("network"), calm);
+        new SimulatedNetwork(scheduler, context.randomStream("network"), noFaults);
     LoopbackNetwork network = new LoopbackNetwork(scheduler, links, scheduler::nowNanos);
-    SimulatedClock clock = new SimulatedClock(calm, surroundings.randomStream("clock"));
+    SimulatedClock clock = new SimulatedClock(noFaults, context.randomStream("clock"));
     CompletableFuture<Integer> exit = new CompletableFuture<>();
-    try (NodePrograms.Machines machines = NodePrograms.require().begin(surroundings, network)) {
+    try (NodePrograms.Machines machines = NodePrograms.require().begin(context, network)) {
       NodeMachine machine =
           machines.machine(
               new NodeMachine.Setup(
@@ -133,7 +133,7 @@ final class InitialData {
     }
   }
 
-  private static EnvironmentException failure(String node, String what, Path log)
+  private static EnvironmentException failure(String node, String problem, Path log)
       throws IOException {
     List<String> lines =
         new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();
@@ -141,21 +141,21 @@ final class InitialData {
         String.join("\n    ", lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size()));
     return new EnvironmentException(
         "the 'simulated-init' command of %s %s%s"
-            .formatted(node, what, output.isEmpty() ? "" : ":\n    " + output),
+            .formatted(node, problem, output.isEmpty() ? "" : ":\n    " + output),
         "Install what it needs, or correct it in the system file.");
   }
 
   /** Collects warnings. The other events come from clusters, not from a single machine. */
   private final class Warnings implements ClusterEvents {
     @Override
-    public void mayNotReproduce(String why) {
-      nondeterminism.add(why);
+    public void mayNotReproduce(String reason) {
+      nondeterminism.add(reason);
     }
 
     @Override
     public void exited(NodeExit exit) {}
 
     @Override
-    public void lost(String why) {}
+    public void lost(String reason) {}
   }
 }

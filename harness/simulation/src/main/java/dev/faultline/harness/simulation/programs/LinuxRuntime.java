@@ -6,8 +6,8 @@ import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import java.io.Closeable;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinuxRuntime implements Closeable {
 
-  private final Surroundings surroundings;
+  private final SimulationContext context;
   private final LoopbackNetwork network;
   private final Path scratch;
 
@@ -37,15 +37,15 @@ final class LinuxRuntime implements Closeable {
   /** The number of test commands and setup commands that have been started. */
   private int commandsStarted;
 
-  LinuxRuntime(Surroundings surroundings, LoopbackNetwork network, Path scratch) {
-    this.surroundings = surroundings;
+  LinuxRuntime(SimulationContext context, LoopbackNetwork network, Path scratch) {
+    this.context = context;
     this.network = network;
     this.scratch = scratch;
   }
 
   NodePrograms.Machines machines() throws EnvironmentException {
     if (machines == null) {
-      machines = NodePrograms.require().begin(surroundings, network);
+      machines = NodePrograms.require().begin(context, network);
     }
     return machines;
   }
@@ -56,7 +56,7 @@ final class LinuxRuntime implements Closeable {
         machines(),
         new SimulatedClock(
             SimulatorFaultRates.CALM,
-            surroundings.seed().fork("clock of " + CommandFiles.NAME).random()),
+            context.seed().fork("clock of " + CommandFiles.NAME).random()),
         Files.createDirectory(scratch.toRealPath().resolve(CommandFiles.NAME)),
         () -> ++commandsStarted);
   }
@@ -67,7 +67,7 @@ final class LinuxRuntime implements Closeable {
       if (setup == null) {
         setup =
             new SimulatedSetup(
-                machines(), surroundings, scratch.toRealPath().resolve(SimulatedSetup.NAME));
+                machines(), context, scratch.toRealPath().resolve(SimulatedSetup.NAME));
       }
       return setup.run(argv, directory, timeout, ++commandsStarted);
     } catch (EnvironmentException | IOException e) {

@@ -3,8 +3,8 @@ package dev.faultline.harness.simulation.programs;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.Simulator;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
@@ -20,14 +20,14 @@ import java.util.function.Supplier;
  *
  * @param clients runs the system's clients and probes
  * @param javaNodes the nodes that run as Java programs on the threads of {@code clients} instead
- * @param remark a message that explains to the user why this simulator was chosen
+ * @param selectionNote a message that explains to the user why this simulator was chosen
  */
 public record LinuxSimulator(
     SystemUnderTest system,
     SystemOptions options,
     ClientHost.Provider clients,
     List<String> javaNodes,
-    String remark)
+    String selectionNote)
     implements Simulator {
 
   @Override
@@ -46,24 +46,19 @@ public record LinuxSimulator(
   }
 
   @Override
-  public VirtualCluster create(List<String> nodes, Surroundings surroundings)
+  public VirtualCluster create(List<String> nodes, SimulationContext context)
       throws EnvironmentException, IOException {
-    ClientHost host = clients.create(system, surroundings);
+    ClientHost host = clients.create(system, context);
     ProgramCluster cluster =
         new ProgramCluster(
-            system,
-            options,
-            platform(),
-            surroundings,
-            host,
-            ScratchFolder.open(surroundings.seed()));
+            system, options, platform(), context, host, ScratchFolder.open(context.seed()));
     cluster.prepare(
         nodes,
         setup ->
             javaNodes.contains(setup.node())
                 ? host.javaMachine(setup)
                 : cluster.linuxMachines().machine(setup),
-        remark);
+        selectionNote);
     return cluster;
   }
 
@@ -71,8 +66,8 @@ public record LinuxSimulator(
   public void runUntil(
       VirtualScheduler scheduler,
       Supplier<Optional<VirtualCluster>> cluster,
-      BooleanSupplier isOver)
+      BooleanSupplier isDone)
       throws EnvironmentException {
-    clients.runUntil(scheduler, isOver);
+    clients.runUntil(scheduler, isDone);
   }
 }

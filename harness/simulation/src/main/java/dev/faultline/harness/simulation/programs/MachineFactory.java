@@ -11,7 +11,7 @@ public interface MachineFactory {
   NodeMachine machine(NodeMachine.Setup setup) throws EnvironmentException, IOException;
 
   /** Returns whether a random power failure may hit several machines at once. */
-  default boolean sharesPowerFailures(SimulatorFaultRates settings) {
+  default boolean sharesPowerFailures(SimulatorFaultRates rates) {
     return true;
   }
 }

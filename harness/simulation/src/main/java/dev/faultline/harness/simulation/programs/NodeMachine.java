@@ -24,28 +24,29 @@ public interface NodeMachine {
    *
    * @param node the name of the node, which also identifies it in network links
    * @param launch the command that starts the program
-   * @param folder the program's data directory and initial working directory, which must exist
+   * @param dataDirectory the program's data directory and initial working directory, which must
+   *     exist
    * @param output an existing directory for assertions and histories, to which the program may also
    *     write
    * @param log the file to which the program's output is appended; its directory must exist
    * @param clock the clock that the program sees
-   * @param exited receives, on the event loop, the exit code of a program that exited on its own;
+   * @param onExit receives, on the event loop, the exit code of a program that exited on its own;
    *     never called for one that was already {@linkplain #kill killed}
-   * @param powerFails called from any thread to trigger a random power failure; the cluster then
-   *     calls {@link #losePower}
+   * @param triggerPowerFailure called from any thread to trigger a random power failure; the
+   *     cluster then calls {@link #losePower}
    */
   record Setup(
       String node,
       Launch launch,
-      Path folder,
+      Path dataDirectory,
       Path output,
       Path log,
       SimulatedClock clock,
-      IntConsumer exited,
-      Runnable powerFails) {}
+      IntConsumer onExit,
+      Runnable triggerPowerFailure) {}
 
   /** Returns warnings about how the simulated program differs from a real process. */
-  List<String> differences();
+  List<String> simulationWarnings();
 
   /** Makes the programs that start from now on report their calls to {@code sites}. */
   default void reportCallsTo(CallSites sites) {}
@@ -70,7 +71,7 @@ public interface NodeMachine {
    * Makes the files durable as they are, so that the caller may change them. The program must not
    * be running.
    */
-  void forgetUnsyncedWrites() throws IOException;
+  void makeWritesDurable() throws IOException;
 
   /**
    * Simulates a power failure: the program and its operating system stop without a graceful close
@@ -86,8 +87,8 @@ public interface NodeMachine {
   /** Resumes a paused program. */
   void resume();
 
-  /** Applies the background fault rates in {@code settings}. All earlier writes become durable. */
-  void setFaultRates(SimulatorFaultRates settings);
+  /** Applies the background fault rates in {@code rates}. All earlier writes become durable. */
+  void setFaultRates(SimulatorFaultRates rates);
 
   /** Applies a disk fault from the fault plan. */
   void setDisk(DiskState state);
@@ -109,7 +110,7 @@ public interface NodeMachine {
   }
 
   /** Returns the number of fsyncs across all restarts, or 0 if it is unknown. */
-  default long syncs() {
+  default long syncCount() {
     return 0;
   }
 
@@ -117,11 +118,11 @@ public interface NodeMachine {
    * Returns whether a disk operation has failed during the program's current or most recent
    * incarnation.
    */
-  boolean hasDiskRefused();
+  boolean hasDiskFailed();
 
   /**
    * Returns the most recent feature that the program requested and the simulator does not provide,
    * or null if there was none. If there was one, an exit may not be the program's fault.
    */
-  @Nullable String missed();
+  @Nullable String unsupportedFeature();
 }

@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
@@ -63,16 +63,16 @@ public interface NodePrograms {
    *
    * @throws EnvironmentException if it cannot; the exception suggests a remedy
    */
-  void checkMachine() throws EnvironmentException;
+  void checkHost() throws EnvironmentException;
 
   /**
    * Creates the machine factory for a cluster. It holds no resources until a program starts.
    *
-   * @param around the event loop that runs all threads of all nodes, and the seed from which random
-   *     generators are forked
+   * @param context the event loop that runs all threads of all nodes, and the seed from which
+   *     random generators are forked
    * @param network the network that the nodes share with each other and with clients
    */
-  Machines begin(Surroundings around, LoopbackNetwork network) throws EnvironmentException;
+  Machines begin(SimulationContext context, LoopbackNetwork network) throws EnvironmentException;
 
   /** Creates the machines of one cluster. */
   interface Machines extends AutoCloseable {

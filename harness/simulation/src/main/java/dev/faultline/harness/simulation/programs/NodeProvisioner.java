@@ -1,9 +1,9 @@
 package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.Upgrade;
-import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.ProgramOutput;
@@ -28,20 +28,20 @@ import org.jspecify.annotations.Nullable;
 final class NodeProvisioner {
 
   /** The suffix of a program's output directory. Its data directory has no suffix. */
-  private static final String OUTPUT = ".output";
+  private static final String OUTPUT_SUFFIX = ".output";
 
   private final SystemUnderTest system;
   private final SystemOptions options;
-  private final Surroundings surroundings;
+  private final SimulationContext context;
   private final Path scratch;
   private final Map<String, Path> assertions = new LinkedHashMap<>();
   private @Nullable Upgrade upgrade;
 
   NodeProvisioner(
-      SystemUnderTest system, SystemOptions options, Surroundings surroundings, Path scratch) {
+      SystemUnderTest system, SystemOptions options, SimulationContext context, Path scratch) {
     this.system = system;
     this.options = options;
-    this.surroundings = surroundings;
+    this.context = context;
     this.scratch = scratch;
   }
 
@@ -49,12 +49,12 @@ final class NodeProvisioner {
   NodeAddresses provision(String name, AddressPlan plan) throws IOException {
     NodeAddresses node = withCertificate(addresses(name, plan, scratch.resolve(name)));
     writeFiles(node);
-    Files.createDirectories(surroundings.logs().resolve(name));
+    Files.createDirectories(context.logDirectory().resolve(name));
     return node;
   }
 
   void writeFiles(NodeAddresses node) throws IOException {
-    FirstStart.writeFiles(system, node, options);
+    NodeProvisioning.writeFiles(system, node, options);
   }
 
   private NodeAddresses addresses(String name, AddressPlan plan, Path data) throws IOException {
@@ -71,7 +71,7 @@ final class NodeProvisioner {
             Optional.empty(),
             data.toString(),
             clients)
-        .withMorePorts(FirstStart.morePorts(system, plan.nodes(), plan::port));
+        .withMorePorts(NodeProvisioning.allocateExtraPorts(system, plan.nodes(), plan::port));
   }
 
   /**
@@ -82,19 +82,22 @@ final class NodeProvisioner {
     NodeAddresses node = addresses(name, plan, Path.of("."));
     List<String> command = system.simulatedInit(node, options);
     if (!command.isEmpty()) {
-      Launch ofNode = withPath(node, system.process(node, options));
-      InitialData.of(node.node(), new Launch(command, ofNode.environment()), surroundings.inputs())
-          .copyTo(scratch.resolve(node.node()), surroundings.events());
+      Launch nodeLaunch = withPath(node, system.process(node, options));
+      InitialData.of(
+              node.node(),
+              new Launch(command, nodeLaunch.environment()),
+              context.inputDirectories())
+          .copyTo(scratch.resolve(node.node()), context.events());
     }
   }
 
   /** Issues a node's certificate, if the run uses TLS. Disk faults do not reach its directory. */
   private NodeAddresses withCertificate(NodeAddresses node) throws IOException {
-    if (surroundings.certificates().isEmpty()) {
+    if (context.certificates().isEmpty()) {
       return node;
     }
     Path directory = outputDirectory(node.node()).resolve("tls");
-    surroundings.certificates().get().writeNode(directory, node);
+    context.certificates().get().writeNode(directory, node);
     return node.withTls(TlsFiles.in(directory.toString()));
   }
 
@@ -122,15 +125,15 @@ final class NodeProvisioner {
     Path directory = outputDirectory(program);
     Files.createDirectories(directory);
     assertions.put(program, new ProgramOutput(directory).assertions());
-    return ProgramOutput.ofNode(directory.toString());
+    return ProgramOutput.nodeEnvironment(directory.toString());
   }
 
   Path log(String node) {
-    return surroundings.logs().toAbsolutePath().resolve(node).resolve("node.log");
+    return context.logDirectory().toAbsolutePath().resolve(node).resolve("node.log");
   }
 
   Path outputDirectory(String program) {
-    return scratch.resolve(program + OUTPUT);
+    return scratch.resolve(program + OUTPUT_SUFFIX);
   }
 
   /** Returns the assertion file of each program that has an output directory. */

@@ -26,13 +26,13 @@ public interface PatchedJvm {
   }
 
   /** Thrown if a program cannot run inside this JVM, but might run as a Linux program. */
-  final class OtherProgramException extends EnvironmentException {
+  final class UnsupportedProgramException extends EnvironmentException {
 
     private static final long serialVersionUID = 1;
 
     /** Creates an exception from the reason and a suggested remedy. */
-    public OtherProgramException(String what, String remedy) {
-      super(what, remedy);
+    public UnsupportedProgramException(String message, String remedy) {
+      super(message, remedy);
     }
   }
 
@@ -42,7 +42,7 @@ public interface PatchedJvm {
   }
 
   /** Returns whether this JVM is patched. If it is not, {@link #command} starts one that is. */
-  boolean isCurrent();
+  boolean isThisJvmPatched();
 
   /**
    * Returns the command that starts a patched JVM with this JVM's class path.
@@ -77,5 +77,5 @@ public interface PatchedJvm {
    * Returns method coverage for the Java server classes that this JVM has loaded. Each qualified
    * method name maps to whether the method has run in any simulation.
    */
-  SortedMap<String, Boolean> methods();
+  SortedMap<String, Boolean> methodCoverage();
 }

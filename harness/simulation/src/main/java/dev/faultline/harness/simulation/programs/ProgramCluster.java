@@ -10,12 +10,12 @@ import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
-import dev.faultline.harness.simulation.ClusterEffort;
+import dev.faultline.harness.simulation.ClusterWorkStats;
 import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.simulation.sites.SiteCount;
@@ -69,7 +69,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   private final SystemUnderTest system;
   private final Platform platform;
-  private final Surroundings surroundings;
+  private final SimulationContext simulation;
   private final ClientHost clientHost;
   private final ScratchFolder scratch;
   private final NodeProvisioner provisioner;
@@ -78,7 +78,7 @@ public final class ProgramCluster extends VirtualCluster {
   private final PowerFailureScope powerFailureScope;
   private final CallSites sites = new CallSites(scheduler, new FailpointTargets());
   private @Nullable MemberChanges members;
-  private SimulatorFaultRates settings;
+  private SimulatorFaultRates faultRates;
   private boolean isClosed;
 
   /**
@@ -89,37 +89,37 @@ public final class ProgramCluster extends VirtualCluster {
       SystemUnderTest system,
       SystemOptions options,
       Platform platform,
-      Surroundings surroundings,
+      SimulationContext simulation,
       ClientHost clientHost,
       ScratchFolder scratch) {
-    super(surroundings.scheduler(), clientHost.links(), surroundings.events());
+    super(simulation.scheduler(), clientHost.links(), simulation.events());
     this.system = system;
     this.platform = platform;
-    this.surroundings = surroundings;
+    this.simulation = simulation;
     this.clientHost = clientHost;
     this.scratch = scratch;
-    this.settings = surroundings.settings().calm();
-    this.provisioner = new NodeProvisioner(system, options, surroundings, scratch.path());
-    this.linux = new LinuxRuntime(surroundings, clientHost.network(), scratch.path());
-    this.powerFailureScope = new PowerFailureScope(surroundings.randomStream("power"));
+    this.faultRates = simulation.faultRates().withDriftOnly();
+    this.provisioner = new NodeProvisioner(system, options, simulation, scratch.path());
+    this.linux = new LinuxRuntime(simulation, clientHost.network(), scratch.path());
+    this.powerFailureScope = new PowerFailureScope(simulation.randomStream("power"));
   }
 
   /**
    * Creates the nodes without starting them, and starts the client host. If that fails, the cluster
    * is closed.
    *
-   * @param remark tells the user how the nodes are simulated
+   * @param note tells the user how the nodes are simulated
    * @throws EnvironmentException if the system's nodes cannot be simulated
    */
-  public void prepare(List<String> names, MachineFactory factory, String remark)
+  public void prepare(List<String> names, MachineFactory factory, String note)
       throws EnvironmentException, IOException {
     try {
       AddressPlan plan = new AddressPlan(system, names);
       plan.addHostsTo(clientHost.network());
       addNodes(plan, factory);
-      Set<String> remarks = new LinkedHashSet<>(List.of(remark));
-      nodes.values().forEach(node -> remarks.addAll(node.machine().differences()));
-      remarks.forEach(events::progress);
+      Set<String> notes = new LinkedHashSet<>(List.of(note));
+      nodes.values().forEach(node -> notes.addAll(node.machine().simulationWarnings()));
+      notes.forEach(events::progress);
       clientHost.start(
           new ClientHost.Setup(
               plan.clients(),
@@ -146,13 +146,13 @@ public final class ProgramCluster extends VirtualCluster {
             factory,
             clientHost.network(),
             sites,
-            this::exited,
-            name -> scheduler.post(() -> powerFails(name)));
+            this::onExit,
+            name -> scheduler.post(() -> injectPowerFailure(name)));
     for (String name : plan.nodes()) {
       NodeAddresses addresses = provisioner.provision(name, plan);
       SimulatedClock clock =
           new SimulatedClock(
-              surroundings.settings(), surroundings.seed().fork("clock of " + name).random());
+              simulation.faultRates(), simulation.seed().fork("clock of " + name).random());
       nodes.put(name, new ProgramNode(addresses, clock, context));
       provisioner.initializeData(name, plan);
     }
@@ -198,8 +198,8 @@ public final class ProgramCluster extends VirtualCluster {
   private final class Hosts implements MemberChanges.Hosts {
 
     @Override
-    public CompletionStage<Void> mayEnd(String node, boolean may) {
-      return ProgramCluster.this.mayEnd(node, "member", may);
+    public CompletionStage<Void> setExitAllowed(String node, boolean allowed) {
+      return ProgramCluster.this.setExitAllowed(node, "member", allowed);
     }
 
     @Override
@@ -208,9 +208,9 @@ public final class ProgramCluster extends VirtualCluster {
     }
 
     @Override
-    public CompletionStage<Void> startJoining(String name, List<String> all) {
+    public CompletionStage<Void> startJoining(String name, List<String> memberNames) {
       try {
-        node(name).prepareToJoin(all, settings);
+        node(name).prepareToJoin(memberNames, faultRates);
         return start(name).thenCompose(unused -> resume(name));
       } catch (EnvironmentException | IOException e) {
         return CompletableFuture.failedFuture(e);
@@ -249,14 +249,14 @@ public final class ProgramCluster extends VirtualCluster {
   @Override
   public CompletionStage<Optional<Damage>> corrupt(String name, Corruption corruption) {
     ProgramNode node = node(name);
-    List<Damage> done = new ArrayList<>();
+    List<Damage> damage = new ArrayList<>();
     return perform(
             "damage the data of " + name,
             () -> {
-              node.machine().forgetUnsyncedWrites();
-              corruption.apply(node.dataDirectory()).ifPresent(done::add);
+              node.machine().makeWritesDurable();
+              corruption.apply(node.dataDirectory()).ifPresent(damage::add);
             })
-        .thenApply(unused -> done.stream().findFirst());
+        .thenApply(unused -> damage.stream().findFirst());
   }
 
   @Override
@@ -269,69 +269,69 @@ public final class ProgramCluster extends VirtualCluster {
     return members == null ? super.join(name) : members.join(name);
   }
 
-  private void exited(String name, int code) {
+  private void onExit(String name, int code) {
     ProgramNode node = node(name);
     perform("handle the exit of " + name, () -> node.handleExit(code, events));
   }
 
   @Override
-  public CompletionStage<Void> mayEnd(String name, String fault, boolean may) {
-    node(name).allowExit(fault, may);
+  public CompletionStage<Void> setExitAllowed(String name, String fault, boolean allowed) {
+    node(name).allowExit(fault, allowed);
     return CompletableFuture.completedFuture(null);
   }
 
   @Override
-  public CompletionStage<FaultedNode> faulted(String name) {
-    boolean runs = node(name).isOn();
+  public CompletionStage<FaultedNode> faultTarget(String name) {
+    boolean isRunning = node(name).isAlive();
     return CompletableFuture.completedFuture(
         new FaultedNode(
             node(name).addresses().among(roles().of(name).nodes()),
             Map.of(),
-            runs,
+            isRunning,
             clientHost.tls()));
   }
 
   @Override
-  public <T> CompletionStage<T> carryOut(Callable<T> task) {
-    return clientHost.carryOut(task);
+  public <T> CompletionStage<T> runBlocking(Callable<T> task) {
+    return clientHost.runBlocking(task);
   }
 
   /** Sends an operation's requests over new connections, which no earlier fault has broken. */
   @Override
   public CompletionStage<?> maintain(Maintenance operation, FaultedNode node) {
-    if (!(operation instanceof HttpMaintenance requests)) {
+    if (!(operation instanceof HttpMaintenance httpOperation)) {
       return super.maintain(operation, node);
     }
     EventLoopHttp http =
         new EventLoopHttp(
             clientHost.forHttp(new ClientSockets(clientHost.network(), () -> ClientHost.NAME)));
-    return requests.perform(node, http::send).whenComplete((unused, failure) -> http.close());
+    return httpOperation.perform(node, http::send).whenComplete((unused, failure) -> http.close());
   }
 
   @Override
   public CompletionStage<NodeCondition> condition(String name) {
-    return members == null || members.isSettled(name)
+    return members == null || members.isFullMember(name)
         ? CompletableFuture.completedFuture(node(name).condition())
         : members
-            .hasVote(name)
-            .thenApply(votes -> votes ? node(name).condition() : NodeCondition.ABSENT);
+            .isVoter(name)
+            .thenApply(isVoter -> isVoter ? node(name).condition() : NodeCondition.ABSENT);
   }
 
   /**
    * Injects a brief power failure. The node, and possibly others too, may lose unsynced writes and
    * restarts immediately.
    */
-  private void powerFails(String name) {
+  private void injectPowerFailure(String name) {
     if (node(name).condition() != NodeCondition.RUNNING) {
       return;
     }
-    List<String> hit =
-        powerFailureScope.choose(name, nodes(), node(name).sharesPowerFailures(settings)).stream()
+    List<String> affected =
+        powerFailureScope.choose(name, nodes(), node(name).sharesPowerFailures(faultRates)).stream()
             .filter(each -> node(each).condition() == NodeCondition.RUNNING)
             .toList();
-    events.powerFailed(hit);
-    hit.forEach(this::losePower);
-    hit.forEach(this::start);
+    events.powerFailed(affected);
+    affected.forEach(this::losePower);
+    affected.forEach(this::start);
   }
 
   private void losePower(String name) {
@@ -382,15 +382,15 @@ public final class ProgramCluster extends VirtualCluster {
   @Override
   public void startBackgroundFaults() {
     sites.setCounting(true);
-    setFaultRates(surroundings.settings());
+    setFaultRates(simulation.faultRates());
   }
 
   @Override
   public void stopMachineFaults() {
     sites.setCounting(false);
     setFaultRates(
-        surroundings
-            .settings()
+        simulation
+            .faultRates()
             .without(
                 EnumSet.of(
                     SimulatorFault.POWER_LOSS,
@@ -400,13 +400,13 @@ public final class ProgramCluster extends VirtualCluster {
   }
 
   @Override
-  public ClusterEffort effort() {
+  public ClusterWorkStats workStats() {
     long syncs = nodes.values().stream().mapToLong(ProgramNode::syncs).sum();
-    return new ClusterEffort(network.sent(), syncs, 0, 0, 0);
+    return new ClusterWorkStats(network.sentCount(), syncs, 0, 0, 0);
   }
 
   private void setFaultRates(SimulatorFaultRates next) {
-    settings = next;
+    faultRates = next;
     network.setFaultRates(next);
     clientHost.setFaultRates(next);
     nodes.values().forEach(node -> node.machine().setFaultRates(next));
@@ -421,7 +421,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public void copyData(String name, Path target) throws IOException {
-    SparseCopy.tree(node(name).dataDirectory(), target);
+    SparseCopy.copyTree(node(name).dataDirectory(), target);
   }
 
   @Override
@@ -446,7 +446,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public CompletionStage<NodeStatus> status(String name) {
-    if (members != null && !members.isSettled(name)) { // A request could make it exit.
+    if (members != null && !members.isFullMember(name)) { // A request could make it exit.
       return CompletableFuture.failedFuture(new IOException(name + " is no member"));
     }
     return clientHost.status(name);
@@ -481,7 +481,7 @@ public final class ProgramCluster extends VirtualCluster {
   }
 
   @Override
-  public ClientFactory clients(SystemUnderTest of, Duration timeout) {
+  public ClientFactory clients(SystemUnderTest clientSystem, Duration timeout) {
     return clientHost.clients(timeout);
   }
 

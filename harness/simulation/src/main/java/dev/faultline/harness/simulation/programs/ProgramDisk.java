@@ -4,9 +4,9 @@ import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.crash.DataFile;
 import dev.faultline.harness.crash.WritebackOrder;
 import dev.faultline.harness.simulation.InjectedFault;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
@@ -35,8 +35,8 @@ public abstract class ProgramDisk {
   /** Wakes blocked syncs when the injected faults change. */
   private final List<Runnable> faultListeners = new ArrayList<>();
 
-  private SimulatorFaultRates world;
-  private DiskState faults = DiskState.GOOD;
+  private SimulatorFaultRates faultRates;
+  private DiskState faults = DiskState.HEALTHY;
   private int writesSinceSync;
   private boolean hasReturnedError;
   private @Nullable DiskTracer tracer;
@@ -53,20 +53,20 @@ public abstract class ProgramDisk {
       Path directory,
       DataFile.Opener opener,
       RandomGenerator random,
-      SimulatorFaultRates world,
+      SimulatorFaultRates faultRates,
       boolean tracksWrites,
       Runnable onPowerLoss)
       throws IOException {
     this.model = new CrashModel(directory, WritebackOrder.IN_ORDER, opener);
     this.random = random;
-    this.world = world;
+    this.faultRates = faultRates;
     this.tracksWrites = tracksWrites;
     this.onPowerLoss = onPowerLoss;
   }
 
   /** Reports this disk's events under the name {@code node}, if the run has a {@link Tracer}. */
-  public final void trace(String node, Surroundings run, LongSupplier now) {
-    if (run.watch() instanceof Tracer observer) {
+  public final void enableTracing(String node, SimulationContext context, LongSupplier now) {
+    if (context.watch() instanceof Tracer observer) {
       tracer = new DiskTracer(observer, node, model.directory(), now);
       model.setListener(tracer);
     }
@@ -88,13 +88,13 @@ public abstract class ProgramDisk {
   }
 
   /** Returns the current sync latency and rates of random faults. */
-  protected final SimulatorFaultRates world() {
-    return world;
+  protected final SimulatorFaultRates faultRates() {
+    return faultRates;
   }
 
   /** Sets the sync latency and the rates of random faults, and makes all earlier writes durable. */
-  public final void applySettings(SimulatorFaultRates settings) throws IOException {
-    world = settings;
+  public final void setFaultRates(SimulatorFaultRates rates) throws IOException {
+    faultRates = rates;
     model.syncAll();
   }
 
@@ -147,7 +147,7 @@ public abstract class ProgramDisk {
   public final void countWrite() {
     writesSinceSync++;
     if (writesSinceSync > MAX_UNSYNCED_WRITES) {
-      mayLosePower();
+      maybeLosePower();
     }
   }
 
@@ -157,8 +157,8 @@ public abstract class ProgramDisk {
   }
 
   /** Requests a power loss with the probability of the background fault. */
-  protected final void mayLosePower() {
-    if (world.occurs(SimulatorFault.POWER_LOSS, random)) {
+  protected final void maybeLosePower() {
+    if (faultRates.occurs(SimulatorFault.POWER_LOSS, random)) {
       requestPowerLoss();
     }
   }
@@ -204,7 +204,7 @@ public abstract class ProgramDisk {
   /** Returns the mappings of this disk's files in a range of memory; see {@link SharedMapping}. */
   public final List<SharedMapping> mappings(Path maps, long address, long length)
       throws IOException {
-    return SharedMapping.in(maps, address, length).stream()
+    return SharedMapping.findInRange(maps, address, length).stream()
         .filter(mapping -> model.contains(mapping.file()))
         .toList();
   }

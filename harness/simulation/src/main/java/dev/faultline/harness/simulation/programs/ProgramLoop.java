@@ -25,18 +25,18 @@ public class ProgramLoop implements Runnable {
   /** The name of the threads that run the loop. */
   protected static final String THREAD_NAME = "simulation";
 
-  private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final VirtualScheduler scheduler;
-  private final BooleanSupplier isOver;
-  private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+  private final BooleanSupplier isDone;
+  private final CompletableFuture<Boolean> completion = new CompletableFuture<>();
   private volatile @Nullable Thread runner;
-  private volatile long tasks;
+  private volatile long completedTasks;
 
-  /** Creates a loop that runs the tasks of {@code scheduler} until {@code isOver} returns true. */
-  public ProgramLoop(VirtualScheduler scheduler, BooleanSupplier isOver) {
+  /** Creates a loop that runs the tasks of {@code scheduler} until {@code isDone} returns true. */
+  public ProgramLoop(VirtualScheduler scheduler, BooleanSupplier isDone) {
     this.scheduler = scheduler;
-    this.isOver = isOver;
+    this.isDone = isDone;
   }
 
   /**
@@ -50,12 +50,13 @@ public class ProgramLoop implements Runnable {
     HangDetector detector = new HangDetector();
     while (true) {
       try {
-        Uninterruptibles.getUninterruptibly(end, CHECK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
-        ScratchFolder.check();
+        Uninterruptibles.getUninterruptibly(
+            completion, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        ScratchFolder.checkFreeSpace();
         return;
       } catch (TimeoutException unused) {
         checkProgress(detector);
-        ScratchFolder.check();
+        ScratchFolder.checkFreeSpace();
       } catch (ExecutionException e) {
         Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
         throw new IllegalStateException(e);
@@ -100,7 +101,7 @@ public class ProgramLoop implements Runnable {
   public final void run() {
     Thread self = Thread.currentThread();
     try {
-      for (long done = tasks; !isOver.getAsBoolean(); tasks = ++done) {
+      for (long done = completedTasks; !isDone.getAsBoolean(); completedTasks = ++done) {
         if (!scheduler.runNext()) {
           throw new IllegalStateException(
               "the simulated run is deadlocked: it is waiting, but no events are scheduled");
@@ -109,9 +110,9 @@ public class ProgramLoop implements Runnable {
           return;
         }
       }
-      end.complete(true);
+      completion.complete(true);
     } catch (Throwable e) {
-      end.completeExceptionally(e);
+      completion.completeExceptionally(e);
     }
   }
 
@@ -119,10 +120,10 @@ public class ProgramLoop implements Runnable {
     Thread thread = Objects.requireNonNull(runner);
     HangDetector.State state =
         detector.check(
-            new HangDetector.Task(thread, tasks),
+            new HangDetector.Task(thread, completedTasks),
             ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId()),
             LockSupport.getBlocker(thread) instanceof DelegateThread delegate
-                ? delegate.usedNanos()
+                ? delegate.cpuTimeNanos()
                 : 0);
     if (state != HangDetector.State.PROGRESSING) {
       throw new Simulator.HangException(

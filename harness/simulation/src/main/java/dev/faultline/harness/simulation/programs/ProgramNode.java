@@ -104,10 +104,10 @@ final class ProgramNode implements VirtualCluster.Node {
 
   /** Returns the number of fsyncs by all machines that the node has had. */
   long syncs() {
-    return earlierSyncs + machine.syncs();
+    return earlierSyncs + machine.syncCount();
   }
 
-  boolean isOn() {
+  boolean isAlive() {
     return condition == NodeCondition.RUNNING || condition == NodeCondition.PAUSED;
   }
 
@@ -118,7 +118,7 @@ final class ProgramNode implements VirtualCluster.Node {
 
   @Override
   public void start() throws IOException {
-    if (!isOn()) {
+    if (!isAlive()) {
       new ProgramOutput(context.provisioner.outputDirectory(name)).rotate();
       machine.reportCallsTo(context.sites);
       machine.start();
@@ -135,7 +135,7 @@ final class ProgramNode implements VirtualCluster.Node {
 
   @Override
   public void pause() {
-    if (isOn()) {
+    if (isAlive()) {
       machine.pause();
       condition = NodeCondition.PAUSED;
     }
@@ -176,7 +176,7 @@ final class ProgramNode implements VirtualCluster.Node {
 
   /** Requests a graceful shutdown. */
   void terminate() throws IOException {
-    isTerminating = isOn();
+    isTerminating = isAlive();
     machine.terminate();
   }
 
@@ -195,16 +195,16 @@ final class ProgramNode implements VirtualCluster.Node {
     kill();
     isReplaced = true;
     machine.close(); // No power loss may bring the old files back.
-    FileTree.empty(dataDirectory());
+    FileTree.deleteContents(dataDirectory());
   }
 
   /** Gives an erased node that is down a new machine, configured with the current members. */
   void prepareToJoin(List<String> members, SimulatorFaultRates rates)
       throws EnvironmentException, IOException {
-    if (!isReplaced || isOn()) {
+    if (!isReplaced || isAlive()) {
       return;
     }
-    earlierSyncs += machine.syncs();
+    earlierSyncs += machine.syncCount();
     NodeAddresses joining = addresses.joining(members);
     context.provisioner.writeFiles(joining);
     machine = createMachine(joining);
@@ -240,7 +240,7 @@ final class ProgramNode implements VirtualCluster.Node {
    */
   void handleExit(int code, ClusterEvents events) throws IOException {
     boolean isExpected =
-        machine.hasDiskRefused()
+        machine.hasDiskFailed()
             || isTerminating
             || AllowedExit.during(faultsThatMayCrash).includes(code);
     kill();
@@ -248,11 +248,11 @@ final class ProgramNode implements VirtualCluster.Node {
       return; // The node is restarted when the disk recovers or the fault ends.
     }
     condition = NodeCondition.EXITED;
-    String missed = machine.missed();
-    if (missed == null) {
+    String unsupportedFeature = machine.unsupportedFeature();
+    if (unsupportedFeature == null) {
       events.exited(new NodeExit(name, code, hasLostPower ? ExitCause.AFTER_POWER_LOSS : ""));
     } else {
-      events.lost(RefusalMessage.of(name, code, missed, context.provisioner.log(name)));
+      events.lost(RefusalMessage.of(name, code, unsupportedFeature, context.provisioner.log(name)));
     }
   }
 }

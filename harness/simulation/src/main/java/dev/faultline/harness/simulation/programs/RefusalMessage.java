@@ -19,12 +19,12 @@ final class RefusalMessage {
 
   /**
    * Returns the message for a program that exited with {@code code} after it was refused {@code
-   * what}.
+   * unsupportedFeature}.
    */
-  static String of(String program, int code, String what, Path log) {
+  static String of(String program, int code, String unsupportedFeature, Path log) {
     String message =
         "%s exited with code %d, possibly because the simulator does not provide %s"
-            .formatted(program, code, what);
+            .formatted(program, code, unsupportedFeature);
     List<String> lines = lastLines(log);
     return lines.isEmpty()
         ? message
@@ -33,11 +33,11 @@ final class RefusalMessage {
 
   private static List<String> lastLines(Path log) {
     try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-      byte[] end = new byte[(int) Math.min(file.length(), MAX_BYTES)];
-      file.seek(file.length() - end.length);
-      file.readFully(end);
+      byte[] tail = new byte[(int) Math.min(file.length(), MAX_BYTES)];
+      file.seek(file.length() - tail.length);
+      file.readFully(tail);
       List<String> lines =
-          new String(end, StandardCharsets.UTF_8)
+          new String(tail, StandardCharsets.UTF_8)
               .lines()
               .filter(line -> !line.isBlank() && !line.startsWith("[simulation: "))
               .map(line -> line.replaceAll("\\p{Cc}", " ").strip())

@@ -35,16 +35,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScratchFolder implements AutoCloseable {
 
-  private static final Path MEMORY = Path.of("/dev/shm");
+  private static final Path DEV_SHM = Path.of("/dev/shm");
 
   /**
    * The free space at which /dev/shm is always used. In a container it has 64 MB, which five nodes'
    * logs fill in seconds.
    */
-  private static final long ENOUGH_BYTES = 1L << 30;
+  private static final long PREFERRED_FREE_BYTES = 1L << 30;
 
   /** With less free space than this, a node may have encountered a full disk. */
-  private static final long FULL_BYTES = 1L << 20;
+  private static final long MIN_FREE_BYTES = 1L << 20;
 
   /**
    * The fixed path. Its descriptor number is higher than any that a JVM has used when simulation
@@ -53,34 +53,34 @@ public final class ScratchFolder implements AutoCloseable {
   private static final Path FIXED_PATH = Path.of("/proc/self/fd/500");
 
   /** The channels that hold the directory's lock and its fixed descriptor until this JVM exits. */
-  private static final List<FileChannel> HELD = new ArrayList<>();
+  private static final List<FileChannel> HELD_CHANNELS = new ArrayList<>();
 
   /**
    * The directories that this JVM has locked. File locks do not exclude its other threads, and
    * closing any channel of a lock file would release the lock.
    */
-  private static final List<Path> LOCKED = new ArrayList<>();
+  private static final List<Path> LOCKED_FOLDERS = new ArrayList<>();
 
   private static final String PREFIX = "faultline-";
 
   // The entries of a locked directory.
-  private static final String LOCK = "lock";
-  private static final String RUN = "run";
+  private static final String LOCK_FILE = "lock";
+  private static final String RUN_FOLDER = "run";
 
-  private static final int FIRST = 10;
+  private static final int FIRST_FOLDER_NUMBER = 10;
 
   /** The lowest number of a directory whose name is derived from a seed. */
-  private static final int FIRST_OF_SEEDS = 100;
+  private static final int FIRST_SEED_FOLDER_NUMBER = 100;
 
-  private static final int SEEDS = 900;
+  private static final int SEED_FOLDER_COUNT = 900;
 
   /**
    * The fixed length of seed-derived paths, regardless of their parent directory. The size of a
    * program's arguments affects its memory layout, which can affect its behaviour.
    */
-  private static final int NAME_LENGTH = 48;
+  private static final int PATH_LENGTH = 48;
 
-  private static @Nullable Path ofJavaNodes;
+  private static @Nullable Path javaNodesFolder;
   private static @Nullable Path parentForJavaNodes;
 
   /** The parent of the most recently opened directory. Unlike that, it is never deleted. */
@@ -89,33 +89,34 @@ public final class ScratchFolder implements AutoCloseable {
   private static boolean isSwept;
 
   /** A directory that this JVM holds exclusively, and its lock. */
-  private record Locked(Path folder, FileChannel lock) {}
+  private record LockedFolder(Path folder, FileChannel lock) {}
 
   private final Path path;
 
   /** The enclosing locked directory if it belongs to this run alone, or else null. */
-  private final @Nullable Locked parent;
+  private final @Nullable LockedFolder parent;
 
   private boolean isClosed;
   private boolean isRetained;
 
-  private ScratchFolder(Path path, @Nullable Locked parent) {
+  private ScratchFolder(Path path, @Nullable LockedFolder parent) {
     this.path = path;
     this.parent = parent;
   }
 
   /** Opens the directory for Java nodes, which reach it through the fixed path. */
   public static synchronized ScratchFolder open() throws IOException {
-    if (ofJavaNodes == null) {
+    if (javaNodesFolder == null) {
       Path parent = parentDirectory();
-      Locked first = lockFirstFree(number -> parent.resolve(PREFIX + number), FIRST);
-      HELD.add(first.lock);
+      LockedFolder first =
+          lockFirstFree(number -> parent.resolve(PREFIX + number), FIRST_FOLDER_NUMBER);
+      HELD_CHANNELS.add(first.lock);
       FileTree.deleteOnExit(first.folder);
-      ofJavaNodes = atFixedPath(first.folder);
+      javaNodesFolder = atFixedPath(first.folder);
       parentForJavaNodes = parent;
     }
     latestParent = parentForJavaNodes;
-    return new ScratchFolder(empty(ofJavaNodes), null);
+    return new ScratchFolder(recreateRunFolder(javaNodesFolder), null);
   }
 
   /**
@@ -128,17 +129,19 @@ public final class ScratchFolder implements AutoCloseable {
       isSwept = true;
     }
     Path base = parentDirectory();
-    int first = FIRST_OF_SEEDS + Math.floorMod(seed.value(), SEEDS);
-    Locked parent = lockFirstFree(number -> ofSeed(base, number), first);
+    int first = FIRST_SEED_FOLDER_NUMBER + Math.floorMod(seed.value(), SEED_FOLDER_COUNT);
+    LockedFolder parent = lockFirstFree(number -> seedFolder(base, number), first);
     latestParent = base;
-    return new ScratchFolder(empty(parent.folder).toRealPath(), parent);
+    return new ScratchFolder(recreateRunFolder(parent.folder).toRealPath(), parent);
   }
 
   /** Opens a directory that can outlive a run, because it does not occupy the path of a seed. */
   static synchronized ScratchFolder openForManyRuns() throws IOException {
     Path base = parentDirectory();
-    Locked parent = lockFirstFree(number -> ofSeed(base, number), FIRST_OF_SEEDS + 2 * SEEDS);
-    return new ScratchFolder(empty(parent.folder).toRealPath(), parent);
+    LockedFolder parent =
+        lockFirstFree(
+            number -> seedFolder(base, number), FIRST_SEED_FOLDER_NUMBER + 2 * SEED_FOLDER_COUNT);
+    return new ScratchFolder(recreateRunFolder(parent.folder).toRealPath(), parent);
   }
 
   /** Keeps a directory from {@link #openForManyRuns} until the JVM exits. Do not close it then. */
@@ -146,8 +149,8 @@ public final class ScratchFolder implements AutoCloseable {
     FileTree.deleteOnExit(Objects.requireNonNull(parent).folder);
   }
 
-  private static Path empty(Path parent) throws IOException {
-    Path folder = parent.resolve(RUN);
+  private static Path recreateRunFolder(Path parent) throws IOException {
+    Path folder = parent.resolve(RUN_FOLDER);
     FileTree.delete(folder); // A killed JVM may have left it behind.
     return Files.createDirectory(folder);
   }
@@ -158,11 +161,11 @@ public final class ScratchFolder implements AutoCloseable {
    */
   private static Path parentDirectory() throws IOException {
     Path disk = Path.of(System.getProperty("java.io.tmpdir"));
-    if (!Files.isWritable(MEMORY)) {
+    if (!Files.isWritable(DEV_SHM)) {
       return disk;
     }
-    long freeInMemory = freeBytes(MEMORY);
-    return freeInMemory >= ENOUGH_BYTES || freeInMemory >= freeBytes(disk) ? MEMORY : disk;
+    long freeInMemory = freeBytes(DEV_SHM);
+    return freeInMemory >= PREFERRED_FREE_BYTES || freeInMemory >= freeBytes(disk) ? DEV_SHM : disk;
   }
 
   private static long freeBytes(Path parent) throws IOException {
@@ -175,16 +178,16 @@ public final class ScratchFolder implements AutoCloseable {
    *
    * @throws EnvironmentException if the file system is full
    */
-  static synchronized void check() throws EnvironmentException {
+  static synchronized void checkFreeSpace() throws EnvironmentException {
     try {
-      if (latestParent != null && freeBytes(latestParent) < FULL_BYTES) {
-        boolean isInMemory = latestParent.equals(MEMORY);
+      if (latestParent != null && freeBytes(latestParent) < MIN_FREE_BYTES) {
+        boolean isInMemory = latestParent.equals(DEV_SHM);
         throw new EnvironmentException(
             "the files of the simulated nodes have filled "
-                + (isInMemory ? MEMORY : System.getProperty("java.io.tmpdir")),
+                + (isInMemory ? DEV_SHM : System.getProperty("java.io.tmpdir")),
             isInMemory
                 ? "Enlarge it, for example with 'docker run --shm-size=2g'."
-                : "Free some space, or make " + MEMORY + " larger than 1 GB.");
+                : "Free some space, or make " + DEV_SHM + " larger than 1 GB.");
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -195,18 +198,19 @@ public final class ScratchFolder implements AutoCloseable {
    * Returns the padded path of a seed-derived directory in {@code parent}. At least one leading
    * zero distinguishes it from other scratch directories.
    */
-  static Path ofSeed(Path parent, int number) {
-    String beginning = parent.resolve(PREFIX).toString();
+  static Path seedFolder(Path parent, int number) {
+    String prefix = parent.resolve(PREFIX).toString();
     String digits = Integer.toString(number);
-    int zeros = Math.max(1, NAME_LENGTH - beginning.length() - digits.length());
-    return Path.of(beginning + "0".repeat(zeros) + digits);
+    int zeros = Math.max(1, PATH_LENGTH - prefix.length() - digits.length());
+    return Path.of(prefix + "0".repeat(zeros) + digits);
   }
 
   /** Locks and returns the first available directory, trying numbers from {@code first} upwards. */
-  private static Locked lockFirstFree(IntFunction<Path> folders, int first) throws IOException {
+  private static LockedFolder lockFirstFree(IntFunction<Path> folders, int first)
+      throws IOException {
     for (int number = first; ; number++) {
       Path folder = folders.apply(number);
-      Optional<Locked> locked = tryLock(folder);
+      Optional<LockedFolder> locked = tryLock(folder);
       if (locked.isPresent()) {
         return locked.get();
       }
@@ -217,25 +221,25 @@ public final class ScratchFolder implements AutoCloseable {
    * Tries to lock a directory, and returns empty if it is unavailable. Another JVM that holds it
    * may delete it at any time.
    */
-  private static Optional<Locked> tryLock(Path folder) throws IOException {
-    Path name = folder.resolve(LOCK);
-    while (!LOCKED.contains(folder) && !isForeign(folder)) {
+  private static Optional<LockedFolder> tryLock(Path folder) throws IOException {
+    Path lockFile = folder.resolve(LOCK_FILE);
+    while (!LOCKED_FOLDERS.contains(folder) && !isForeign(folder)) {
       try {
         Files.createDirectories(folder);
-        FileChannel.open(name, StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
-        Object opened = fileKey(name);
-        FileChannel lock = FileChannel.open(name, StandardOpenOption.WRITE);
+        FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
+        Object originalKey = fileKey(lockFile);
+        FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.WRITE);
         try {
           if (lock.tryLock() == null) {
             return Optional.empty();
           }
           // Otherwise the previous holder deleted the file before it released the lock.
-          if (Objects.equals(opened, fileKey(name))) {
-            LOCKED.add(folder);
-            return Optional.of(new Locked(folder, lock));
+          if (Objects.equals(originalKey, fileKey(lockFile))) {
+            LOCKED_FOLDERS.add(folder);
+            return Optional.of(new LockedFolder(folder, lock));
           }
         } finally {
-          if (!LOCKED.contains(folder)) {
+          if (!LOCKED_FOLDERS.contains(folder)) {
             lock.close();
           }
         }
@@ -261,7 +265,7 @@ public final class ScratchFolder implements AutoCloseable {
       return true;
     }
     try (Stream<Path> entries = Files.list(folder)) {
-      return !entries.allMatch(entry -> entry.endsWith(LOCK) || entry.endsWith(RUN));
+      return !entries.allMatch(entry -> entry.endsWith(LOCK_FILE) || entry.endsWith(RUN_FOLDER));
     } catch (NoSuchFileException unused) {
       return false;
     } catch (AccessDeniedException | NotDirectoryException unused) {
@@ -269,15 +273,16 @@ public final class ScratchFolder implements AutoCloseable {
     }
   }
 
-  private static boolean isOfSeed(Path folder) {
+  private static boolean isSeedFolder(Path folder) {
     return String.valueOf(folder.getFileName()).matches(PREFIX + "0\\d{3,}");
   }
 
   /** Deletes the seed-derived directories that killed JVMs have left behind. */
   static synchronized void sweep(Path parent) throws IOException {
-    try (DirectoryStream<Path> left = Files.newDirectoryStream(parent, ScratchFolder::isOfSeed)) {
-      for (Path each : left) {
-        Optional<Locked> locked = tryLock(each);
+    try (DirectoryStream<Path> leftovers =
+        Files.newDirectoryStream(parent, ScratchFolder::isSeedFolder)) {
+      for (Path each : leftovers) {
+        Optional<LockedFolder> locked = tryLock(each);
         if (locked.isPresent()) {
           release(locked.get());
         }
@@ -293,14 +298,14 @@ public final class ScratchFolder implements AutoCloseable {
     if (!Files.isDirectory(FIXED_PATH.resolveSibling("")) || Files.exists(FIXED_PATH)) {
       return folder;
     }
-    List<FileChannel> before = new ArrayList<>();
+    List<FileChannel> lowerChannels = new ArrayList<>();
     FileChannel last = FileChannel.open(folder);
     while (!Files.exists(FIXED_PATH)) {
-      before.add(last);
+      lowerChannels.add(last);
       last = FileChannel.open(folder);
     }
-    HELD.add(last);
-    for (FileChannel channel : before) {
+    HELD_CHANNELS.add(last);
+    for (FileChannel channel : lowerChannels) {
       channel.close();
     }
     return FIXED_PATH;
@@ -335,17 +340,18 @@ public final class ScratchFolder implements AutoCloseable {
   }
 
   /** Deletes a locked directory, and releases its lock. */
-  private static synchronized void release(Locked locked) throws IOException {
+  private static synchronized void release(LockedFolder locked) throws IOException {
     try {
-      FileTree.delete(locked.folder.resolve(RUN));
-      Files.deleteIfExists(locked.folder.resolve(LOCK)); // Another JVM may now take the directory.
+      FileTree.delete(locked.folder.resolve(RUN_FOLDER));
+      Files.deleteIfExists(
+          locked.folder.resolve(LOCK_FILE)); // Another JVM may now take the directory.
       Files.deleteIfExists(locked.folder);
     } catch (DirectoryNotEmptyException e) {
       if (!locked.folder.toString().equals(e.getFile())) {
         throw e;
       }
     } finally {
-      LOCKED.remove(locked.folder);
+      LOCKED_FOLDERS.remove(locked.folder);
       locked.lock.close();
     }
   }

@@ -30,7 +30,8 @@ public record SharedMapping(Path file, long inode, long position, long length, b
    *
    * @param maps the process's {@code /proc/PID/maps}; see proc_pid_maps(5)
    */
-  public static List<SharedMapping> in(Path maps, long address, long length) throws IOException {
+  public static List<SharedMapping> findInRange(Path maps, long address, long length)
+      throws IOException {
     List<SharedMapping> found = new ArrayList<>();
     long limit = LongMath.saturatedAdd(address, length);
     for (String line : Splitter.on('\n').split(new String(Files.readAllBytes(maps), UTF_8))) {

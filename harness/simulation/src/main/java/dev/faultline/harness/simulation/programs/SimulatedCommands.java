@@ -2,11 +2,11 @@ package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
-import dev.faultline.harness.commands.CommandEnd;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
+import dev.faultline.harness.commands.TestCommandResult;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
@@ -29,33 +29,33 @@ import java.util.function.IntSupplier;
 final class SimulatedCommands implements CommandRunner {
 
   /** A shell wrapper that changes to the command's directory and then execs the command. */
-  static final List<String> START = List.of("/bin/sh", "-c", "cd \"$0\" && exec \"$@\"");
+  static final List<String> SHELL_WRAPPER = List.of("/bin/sh", "-c", "cd \"$0\" && exec \"$@\"");
 
   private final CommandFiles files;
   private final NodePrograms.Machines machines;
   private final SimulatedClock clock;
   private final Path folder;
   private final Path output;
-  private final IntSupplier numbers;
+  private final IntSupplier commandNumbers;
 
   /**
    * Creates a command runner.
    *
    * @param folder an existing directory in which each command gets a temporary directory
-   * @param numbers supplies a new number for each command
+   * @param commandNumbers supplies a new number for each command
    */
   SimulatedCommands(
       CommandFiles files,
       NodePrograms.Machines machines,
       SimulatedClock clock,
       Path folder,
-      IntSupplier numbers)
+      IntSupplier commandNumbers)
       throws IOException {
     this.files = files;
     this.machines = machines;
     this.clock = clock;
     this.folder = folder;
-    this.numbers = numbers;
+    this.commandNumbers = commandNumbers;
     // The symlink gives commands the same output path in every run, wherever the logs are stored.
     this.output = Files.createSymbolicLink(folder.resolve("output"), files.output().directory());
   }
@@ -71,82 +71,82 @@ final class SimulatedCommands implements CommandRunner {
   }
 
   @Override
-  public RunningCommand start(TestCommand command, Map<String, String> more) {
+  public RunningCommand start(TestCommand command, Map<String, String> extraVariables) {
     try {
-      return new Running(command, numbers.getAsInt(), more);
+      return new Running(command, commandNumbers.getAsInt(), extraVariables);
     } catch (IOException | EnvironmentException e) {
       return new NotStarted(CompletableFuture.failedFuture(e));
     }
   }
 
-  private record NotStarted(CompletionStage<CommandEnd> end) implements RunningCommand {
+  private record NotStarted(CompletionStage<TestCommandResult> onExit) implements RunningCommand {
     @Override
     public void cancel() {}
   }
 
   private final class Running implements RunningCommand {
 
-    private static final int KILLED = 137;
+    private static final int SIGKILL_EXIT_CODE = 137;
 
     private final CommandFiles.Execution execution;
-    private final Path own;
+    private final Path home;
     private final NodeMachine machine;
-    private final CompletableFuture<CommandEnd> end = new CompletableFuture<>();
+    private final CompletableFuture<TestCommandResult> end = new CompletableFuture<>();
 
-    Running(TestCommand command, int number, Map<String, String> more)
+    Running(TestCommand command, int number, Map<String, String> extraVariables)
         throws IOException, EnvironmentException {
       this.execution = files.newExecution(command);
-      this.own = Files.createDirectory(folder.resolve("" + number));
-      List<String> argv = new ArrayList<>(START);
+      this.home = Files.createDirectory(folder.resolve("" + number));
+      List<String> argv = new ArrayList<>(SHELL_WRAPPER);
       argv.addAll(List.of(files.folder(command).toString(), "./" + command.file()));
       Map<String, String> variables = new LinkedHashMap<>();
-      variables.put("HOME", own.toString());
-      variables.put("TMPDIR", own.toString());
-      variables.putAll(execution.variables(output.toString(), more));
+      variables.put("HOME", home.toString());
+      variables.put("TMPDIR", home.toString());
+      variables.putAll(execution.variables(output.toString(), extraVariables));
       this.machine =
           machines.commandMachine(
               new NodeMachine.Setup(
                   CommandFiles.NAME,
                   UserPath.addIfNeededBy(
                       files.folder(command).resolve(command.file()), new Launch(argv, variables)),
-                  own,
+                  home,
                   output,
                   execution.log(),
                   clock,
-                  this::ended,
+                  this::onExit,
                   () -> {}),
               number);
       machine.start();
     }
 
-    private void ended(int code) {
+    private void onExit(int code) {
       if (end.isDone()) {
         return;
       }
       try {
         machine.kill(); // Also kills its child processes.
-        FileTree.delete(own);
+        FileTree.delete(home);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      CommandEnd how = execution.end(code);
-      String missed = code == 0 ? null : machine.missed();
-      if (missed == null) {
-        end.complete(how);
+      TestCommandResult result = execution.finish(code);
+      String unsupportedFeature = code == 0 ? null : machine.unsupportedFeature();
+      if (unsupportedFeature == null) {
+        end.complete(result);
       } else {
         end.completeExceptionally(
-            new IOException(RefusalMessage.of("it", code, missed, execution.log())));
+            new IOException(RefusalMessage.of("it", code, unsupportedFeature, execution.log())));
       }
     }
 
     @Override
-    public CompletionStage<CommandEnd> end() {
+    public CompletionStage<TestCommandResult> onExit() {
       return end;
     }
 
     @Override
     public void cancel() {
-      ended(KILLED);
+      onExit(SIGKILL_EXIT_CODE);
     }
   }
 }

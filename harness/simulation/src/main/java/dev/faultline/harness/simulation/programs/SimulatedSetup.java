@@ -5,8 +5,8 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.system.Launch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,12 +36,12 @@ final class SimulatedSetup {
   private final List<NodeMachine> running = new ArrayList<>();
 
   /** Creates a runner whose commands get temporary directories in {@code folder}. */
-  SimulatedSetup(NodePrograms.Machines machines, Surroundings surroundings, Path folder) {
+  SimulatedSetup(NodePrograms.Machines machines, SimulationContext context, Path folder) {
     this.machines = machines;
-    this.scheduler = surroundings.scheduler();
+    this.scheduler = context.scheduler();
     this.clock =
         new SimulatedClock(
-            SimulatorFaultRates.CALM, surroundings.seed().fork("clock of " + NAME).random());
+            SimulatorFaultRates.CALM, context.seed().fork("clock of " + NAME).random());
     this.folder = folder;
   }
 
@@ -55,7 +55,7 @@ final class SimulatedSetup {
       throws IOException, EnvironmentException {
     Path home = Files.createDirectories(folder.resolve("" + number));
     Path log = Files.createDirectories(folder.resolve("logs")).resolve(number + ".log");
-    List<String> argv = new ArrayList<>(SimulatedCommands.START);
+    List<String> argv = new ArrayList<>(SimulatedCommands.SHELL_WRAPPER);
     argv.add(directory.toString());
     argv.addAll(command);
     Launch launch =
@@ -81,9 +81,11 @@ final class SimulatedSetup {
 
   private static String output(Path log, NodeMachine machine) {
     try {
-      String missed = machine.missed();
+      String unsupportedFeature = machine.unsupportedFeature();
       return (Files.exists(log) ? new String(Files.readAllBytes(log), StandardCharsets.UTF_8) : "")
-          + (missed == null ? "" : "The simulator does not provide " + missed + ".");
+          + (unsupportedFeature == null
+              ? ""
+              : "The simulator does not provide " + unsupportedFeature + ".");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -22,7 +22,7 @@ final class SparseCopy {
    * are left out. The copies keep their permissions, but the owner can always change them. A file
    * that already exists in {@code to} is kept.
    */
-  static void tree(Path from, Path to) throws IOException {
+  static void copyTree(Path from, Path to) throws IOException {
     PosixFileAttributes source =
         Files.readAttributes(from, PosixFileAttributes.class, NOFOLLOW_LINKS);
     Set<PosixFilePermission> permissions =
@@ -31,7 +31,7 @@ final class SparseCopy {
     if (source.isDirectory()) {
       Files.createDirectories(to);
       for (Path entry : MoreFiles.listFiles(from)) {
-        tree(entry, to.resolve(entry.getFileName()));
+        copyTree(entry, to.resolve(entry.getFileName()));
       }
     } else if (Files.exists(to, NOFOLLOW_LINKS)) {
       return;

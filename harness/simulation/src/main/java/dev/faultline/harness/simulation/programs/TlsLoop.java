@@ -24,7 +24,7 @@ import javax.net.ssl.SSLParameters;
 record TlsLoop(ClientLoop plain, SSLContext context, String protocol) implements ClientLoop {
 
   @Override
-  public Wire dial(InetSocketAddress server, Listener listener) {
+  public ClientSocket dial(InetSocketAddress server, Listener listener) {
     SSLEngine engine = context.createSSLEngine(); // Without a peer's name, it caches no session.
     engine.setUseClientMode(true);
     SSLParameters parameters = engine.getSSLParameters();
@@ -34,8 +34,8 @@ record TlsLoop(ClientLoop plain, SSLContext context, String protocol) implements
   }
 
   @Override
-  public Runnable after(Duration delay, Runnable task) {
-    return plain.after(delay, task);
+  public Runnable schedule(Duration delay, Runnable task) {
+    return plain.schedule(delay, task);
   }
 
   @Override
@@ -43,12 +43,12 @@ record TlsLoop(ClientLoop plain, SSLContext context, String protocol) implements
     return "https";
   }
 
-  private static final class Connection implements Wire, Listener {
+  private static final class Connection implements ClientSocket, Listener {
 
     private final InetSocketAddress server;
     private final SSLEngine engine;
     private final Listener listener;
-    private final Wire wire;
+    private final ClientSocket wire;
 
     /** Holds the result of one call of the engine. */
     private final ByteBuffer output;
@@ -150,22 +150,22 @@ record TlsLoop(ClientLoop plain, SSLContext context, String protocol) implements
     }
 
     private void fail(SSLException cause) {
-      broken("TLS: " + cause.getMessage() + ": " + server);
+      connectionFailed("TLS: " + cause.getMessage() + ": " + server);
     }
 
     @Override
-    public void broken(String why) {
+    public void connectionFailed(String reason) {
       if (!isClosed) {
         close();
-        listener.broken(why);
+        listener.connectionFailed(reason);
       }
     }
 
     @Override
-    public void closedByServer(String why) {
+    public void closedByServer(String reason) {
       if (!isClosed) {
         close();
-        listener.closedByServer(why);
+        listener.closedByServer(reason);
       }
     }
 

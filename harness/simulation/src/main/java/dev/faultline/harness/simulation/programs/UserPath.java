@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 final class UserPath {
 
   private static final String PATH = "PATH";
-  private static final List<String> STANDARD =
+  private static final List<String> STANDARD_DIRECTORIES =
       List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
   private static final int MAX_SCRIPT_BYTES = 1 << 16;
 
@@ -62,11 +62,12 @@ final class UserPath {
 
   static Launch addIfNeeded(Launch launch, String path) throws IOException {
     Path program = Path.of(launch.words().getFirst());
-    List<String> standard = new ArrayList<>(STANDARD);
-    if (program.getParent() != null && !STANDARD.contains(program.getParent().toString())) {
+    List<String> standard = new ArrayList<>(STANDARD_DIRECTORIES);
+    if (program.getParent() != null
+        && !STANDARD_DIRECTORIES.contains(program.getParent().toString())) {
       standard.addFirst(program.getParent().toString());
     }
-    List<String> ofUser = directories(path);
+    List<String> userDirectories = directories(path);
     for (String argument :
         COMMAND
             .matcher(script(program, launch))
@@ -74,7 +75,7 @@ final class UserPath {
             .map(MatchResult::group)
             .distinct()
             .toList()) {
-      Optional<Path> found = find(argument, ofUser);
+      Optional<Path> found = find(argument, userDirectories);
       if (found.isPresent() && !found.equals(find(argument, standard))) {
         return addTo(launch, path);
       }
@@ -100,7 +101,7 @@ final class UserPath {
   }
 
   private static List<String> directories(String path) {
-    return Stream.concat(Splitter.on(':').splitToStream(path), STANDARD.stream())
+    return Stream.concat(Splitter.on(':').splitToStream(path), STANDARD_DIRECTORIES.stream())
         .filter(directory -> directory.startsWith("/"))
         .distinct()
         .toList();

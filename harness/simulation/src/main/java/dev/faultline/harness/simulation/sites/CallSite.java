@@ -56,11 +56,12 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
   /** Names the site of a call. {@code target} is a {@link #fileKind}, or a kind of peer. */
   public static CallSite of(SiteCall call, String target, List<StackFrame> stack) {
     // Without duplicates, the depth of a recursion makes no new sites.
-    List<String> functions = functions(ownFrames(stack)).stream().distinct().toList();
+    List<String> functions = functions(applicationFrames(stack)).stream().distinct().toList();
     CRC32 checksum = new CRC32();
     checksum.update(String.join("\n", functions).getBytes(UTF_8));
     String hash = "%06x".formatted(checksum.getValue() & 0xffffff);
-    return new CallSite(new SitePattern(call, target, label(ownFrames(stack)), hash), stack);
+    return new CallSite(
+        new SitePattern(call, target, label(applicationFrames(stack)), hash), stack);
   }
 
   /** Returns whether {@code pattern} selects this site. */
@@ -70,20 +71,20 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
 
   /** Describes the innermost of the program's own frames, with short file names. */
   List<String> summary() {
-    return ownFrames(stack).stream()
+    return applicationFrames(stack).stream()
         .limit(SUMMARY_FRAMES)
         .map(frame -> frame.toString().replaceAll("[^ (]*/", ""))
         .toList();
   }
 
   /** Returns the frames outside the standard libraries, or all if there are none. */
-  public List<StackFrame> ownFrames() {
-    return ownFrames(stack);
+  public List<StackFrame> applicationFrames() {
+    return applicationFrames(stack);
   }
 
-  private static List<StackFrame> ownFrames(List<StackFrame> stack) {
-    List<StackFrame> own = stack.stream().filter(frame -> !isStandard(frame)).toList();
-    return own.isEmpty() ? stack : own;
+  private static List<StackFrame> applicationFrames(List<StackFrame> stack) {
+    List<StackFrame> frames = stack.stream().filter(frame -> !isStandard(frame)).toList();
+    return frames.isEmpty() ? stack : frames;
   }
 
   private static boolean isStandard(StackFrame frame) {

@@ -43,7 +43,7 @@ public final class CallSites {
   }
 
   /** Sends are frequent and have few sites, so only one in this many has its stack taken. */
-  private static final int SEND_SAMPLING = 8;
+  private static final int SEND_SAMPLE_INTERVAL = 8;
 
   /** A program that puts varying words into file names could otherwise exhaust the memory. */
   private static final int MAX_STACKS = 10_000;
@@ -57,7 +57,7 @@ public final class CallSites {
   private record Key(String call, String target, List<StackFrame> stack) {}
 
   /** A failpoint, from {@link #arm} to {@link #disarm}. */
-  private static final class Armed {
+  private static final class ArmedFailpoint {
     final Failpoint failpoint;
     final CompletableFuture<FailpointHit> hit = new CompletableFuture<>();
 
@@ -69,20 +69,20 @@ public final class CallSites {
     boolean isDisarmed;
     Runnable wake = () -> {};
 
-    Armed(Failpoint failpoint) {
+    ArmedFailpoint(Failpoint failpoint) {
       this.failpoint = failpoint;
     }
   }
 
   /** A site under its name, which is kept as text because it is needed for every call. */
-  private record Named(String name, SiteCount count) {}
+  private record NamedSite(String name, SiteCount count) {}
 
   private final Scheduler scheduler;
   private final Nodes nodes;
-  private final Map<Key, Named> byStack = new HashMap<>();
+  private final Map<Key, NamedSite> byStack = new HashMap<>();
   private final Map<String, SiteCount> byName = new TreeMap<>();
   private final Map<String, String> fileKinds = new HashMap<>();
-  private final Map<String, Armed> armed = new LinkedHashMap<>();
+  private final Map<String, ArmedFailpoint> armed = new LinkedHashMap<>();
   private boolean isCounting;
   private long sends;
 
@@ -115,7 +115,7 @@ public final class CallSites {
    * @return a stage that completes on the event loop once the failpoint has acted
    */
   public CompletionStage<FailpointHit> arm(String id, Failpoint failpoint, List<String> targets) {
-    Armed added = new Armed(failpoint);
+    ArmedFailpoint added = new ArmedFailpoint(failpoint);
     targets.forEach(node -> added.calls.put(node, 0));
     armed.put(id, added);
     return added.hit;
@@ -123,7 +123,7 @@ public final class CallSites {
 
   /** Removes a failpoint, and releases the thread that it stalls. Idempotent. */
   public void disarm(String id) {
-    Armed removed = armed.remove(id);
+    ArmedFailpoint removed = armed.remove(id);
     if (removed != null) {
       removed.isDisarmed = true;
       removed.wake.run();
@@ -134,7 +134,7 @@ public final class CallSites {
    * Returns whether every send of {@code node} must be reported, because a failpoint counts them.
    */
   public boolean needsAllSends(String node) {
-    for (Armed each : armed.values()) {
+    for (ArmedFailpoint each : armed.values()) {
       if (!each.hasFired
           && each.failpoint.site().call() == SiteCall.SEND
           && each.calls.containsKey(node)) {
@@ -157,7 +157,7 @@ public final class CallSites {
       fileKinds.clear();
     }
     String kind = fileKinds.computeIfAbsent(file.toString(), unused -> CallSite.fileKind(file));
-    return onCall(node, new Key(call.word(), kind, stack), call, 1);
+    return onCall(node, new Key(call.label(), kind, stack), call, 1);
   }
 
   /**
@@ -167,20 +167,20 @@ public final class CallSites {
    */
   public @Nullable Trigger onSend(
       String node, @Nullable String peer, Supplier<List<StackFrame>> stack) {
-    int weight = needsAllSends(node) ? 1 : SEND_SAMPLING;
+    int weight = needsAllSends(node) ? 1 : SEND_SAMPLE_INTERVAL;
     if (peer == null || peer.equals(node) || sends++ % weight != 0) {
       return null;
     }
     String kind = nodes.contains(peer) ? "peer" : "client";
-    return onCall(node, new Key(SiteCall.SEND.word(), kind, stack.get()), SiteCall.SEND, weight);
+    return onCall(node, new Key(SiteCall.SEND.label(), kind, stack.get()), SiteCall.SEND, weight);
   }
 
   private @Nullable Trigger onCall(String node, Key key, SiteCall call, long weight) {
-    Named site = byStack.get(key);
+    NamedSite site = byStack.get(key);
     if (site == null) {
       CallSite found = CallSite.of(call, key.target, key.stack);
       String name = found.name().toString();
-      site = new Named(name, byName.getOrDefault(name, new SiteCount(found, new TreeMap<>())));
+      site = new NamedSite(name, byName.getOrDefault(name, new SiteCount(found, new TreeMap<>())));
       if (byStack.size() < MAX_STACKS) {
         byName.put(name, site.count);
         byStack.put(key, site);
@@ -190,17 +190,17 @@ public final class CallSites {
     return armed.isEmpty() ? null : trigger(node, site, key.stack);
   }
 
-  private @Nullable Trigger trigger(String node, Named site, List<StackFrame> stack) {
-    CallSite here = new CallSite(site.count.site().name(), stack);
+  private @Nullable Trigger trigger(String node, NamedSite site, List<StackFrame> stack) {
+    CallSite currentSite = new CallSite(site.count.site().name(), stack);
     Trigger first = null;
-    for (Armed each : new ArrayList<>(armed.values())) {
+    for (ArmedFailpoint each : new ArrayList<>(armed.values())) {
       if (!each.hasFired
           && each.calls.containsKey(node)
           && each.matchesByName.computeIfAbsent(
-              site.name, unused -> here.matches(each.failpoint.site()))
+              site.name, unused -> currentSite.matches(each.failpoint.site()))
           && each.calls.merge(node, 1, Integer::sum) >= each.failpoint.call()
           && first == null) {
-        first = new Trigger(each, node, here);
+        first = new Trigger(each, node, currentSite);
       }
     }
     return first;
@@ -212,11 +212,11 @@ public final class CallSites {
    */
   public final class Trigger {
 
-    private final Armed armed;
+    private final ArmedFailpoint armed;
     private final String node;
     private final CallSite site;
 
-    private Trigger(Armed armed, String node, CallSite site) {
+    private Trigger(ArmedFailpoint armed, String node, CallSite site) {
       this.armed = armed;
       this.node = node;
       this.site = site;

@@ -61,10 +61,11 @@ class CheckedStoreTest {
   void aLeaderEndsLeases() {
     var grant = LeaseGrantRequest.newBuilder().setID(7).setTTL(2).build();
     n2.apply(1, 1, new Command.LeaseGrant(grant).encode());
-    n2.due(0, () -> LEADS);
-    memory.due(5_000_000_000L, () -> LEADS); // What the leader proposes here never gets to its log.
+    n2.dueCommands(0, () -> LEADS);
+    memory.dueCommands(
+        5_000_000_000L, () -> LEADS); // What the leader proposes here never gets to its log.
     SharedMachines.assertBreaks(
-        ServerInvariant.LEASES_END, () -> n2.due(5_500_000_000L, () -> LEADS));
+        ServerInvariant.LEASES_END, () -> n2.dueCommands(5_500_000_000L, () -> LEADS));
   }
 
   @Test
@@ -81,15 +82,16 @@ class CheckedStoreTest {
 
   @Test
   void aWatcherMustBeNotifiedByTheNextStep() {
-    n2.watched(() -> false);
-    Runnable close = n2.watched(() -> true);
-    n2.due(0, () -> LEADS); // Nothing has changed.
+    n2.registerWatch(() -> false);
+    Runnable close = n2.registerWatch(() -> true);
+    n2.dueCommands(0, () -> LEADS); // Nothing has changed.
     close.run();
     n2.apply(1, 1, put("a"));
-    n2.due(1, () -> LEADS);
-    n2.watched(() -> true);
+    n2.dueCommands(1, () -> LEADS);
+    n2.registerWatch(() -> true);
     n2.apply(2, 1, put("b"));
-    SharedMachines.assertBreaks(ServerInvariant.WATCHERS_ARE_TOLD, () -> n2.due(2, () -> LEADS));
+    SharedMachines.assertBreaks(
+        ServerInvariant.WATCHERS_ARE_TOLD, () -> n2.dueCommands(2, () -> LEADS));
   }
 
   private static byte[] renewal() {
@@ -102,10 +104,11 @@ class CheckedStoreTest {
     n2.restore(1, n1.contents());
     applyAll(n2);
     n2.contents();
-    n2.due(0, () -> LEADS);
+    n2.dueCommands(0, () -> LEADS);
     n2.restore(1, n1.contents());
     applyAll(n2);
-    SharedMachines.assertBreaks(ServerInvariant.REGULAR_SNAPSHOTS, () -> n2.due(0, () -> LEADS));
+    SharedMachines.assertBreaks(
+        ServerInvariant.REGULAR_SNAPSHOTS, () -> n2.dueCommands(0, () -> LEADS));
   }
 
   private static void applyAll(CheckedStore store) {

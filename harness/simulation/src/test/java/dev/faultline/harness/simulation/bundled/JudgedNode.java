@@ -33,7 +33,7 @@ final class JudgedNode {
   private final List<Entry> log = new ArrayList<>();
   private HardState state = HardState.INITIAL;
   private Role role = Role.FOLLOWER;
-  private final Ballots ballots;
+  private final VoteLedger ballots;
   private long commitIndex;
   private long appliedIndex;
   private int proposals;
@@ -46,8 +46,8 @@ final class JudgedNode {
     this.promises = new RaftInvariants(machines.machine(name), ELECTION_TIMEOUT);
     this.status =
         new ConsensusStatus(new NodeId(name), role, 0, null, 0, 0, 0, 0, Configuration.UNKNOWN);
-    this.ballots = machines.machine(name).shared(Ballots.class, Ballots::new);
-    promises.begins(new BootState(state, null, List.of(), 1));
+    this.ballots = machines.machine(name).shared(VoteLedger.class, VoteLedger::new);
+    promises.onRecover(new BootState(state, null, List.of(), 1));
   }
 
   /** Makes an entry with a command of one letter. */
@@ -83,15 +83,15 @@ final class JudgedNode {
 
   /** Lets everything reach the disk. */
   JudgedNode syncs() {
-    promises.synced();
-    promises.onceDurable(() -> {});
+    promises.onFileSync();
+    promises.whenDurable(() -> {});
     return this;
   }
 
   /** Leads from now on, with the votes of all others. */
   JudgedNode leads() {
     for (String voter : List.of("n1", "n2", "n3")) {
-      ballots.voted(new RaftEvent.Voted(0, voter, state.term(), name, NOTHING, NOTHING));
+      ballots.recordVote(new RaftEvent.Voted(0, voter, state.term(), name, NOTHING, NOTHING));
     }
     return leadsAnyway();
   }
@@ -173,7 +173,7 @@ final class JudgedNode {
   }
 
   JudgedNode sends(String to, RaftMessage message) {
-    promises.sent(new NodeId(to), message);
+    promises.onSend(new NodeId(to), message);
     return this;
   }
 
@@ -183,7 +183,7 @@ final class JudgedNode {
     role = Role.FOLLOWER;
     log.subList(entries, log.size()).clear();
     log.addAll(Arrays.asList(others));
-    promises.begins(new BootState(found, null, log, 2));
+    promises.onRecover(new BootState(found, null, log, 2));
     return this;
   }
 
@@ -204,8 +204,8 @@ final class JudgedNode {
             appliedIndex,
             proposals,
             members);
-    promises.stepped(
-        new WatchedIncarnation.Step(inputs, List.of(effects), before, status, nowNanos));
+    promises.afterStep(
+        new IncarnationObserver.Step(inputs, List.of(effects), before, status, nowNanos));
     return this;
   }
 }

@@ -124,12 +124,12 @@ class PaxosInvariantsTest {
     Node(String name) {
       id = new NodeId(name);
       promises = new PaxosInvariants(machines.machine(name));
-      promises.begins(new BootState(PaxosState.INITIAL, null, List.of(), 1));
+      promises.onRecover(new BootState(PaxosState.INITIAL, null, List.of(), 1));
     }
 
     void begins(PaxosState found) {
       promises = new PaxosInvariants(machines.machine(id.name()));
-      promises.begins(new BootState(found, null, List.of(), 2));
+      promises.onRecover(new BootState(found, null, List.of(), 2));
     }
 
     /** Has a promise on its disk, and nothing accepted. */
@@ -144,8 +144,8 @@ class PaxosInvariantsTest {
 
     private Node writes(PaxosState state) {
       step(new Effect.Persist(1, state, null, List.of()));
-      promises.synced();
-      promises.onceDurable(() -> {});
+      promises.onFileSync();
+      promises.whenDurable(() -> {});
       return this;
     }
 
@@ -156,7 +156,7 @@ class PaxosInvariantsTest {
     }
 
     Node sends(MultiPaxosMessage message) {
-      promises.sent(new NodeId("n2"), message);
+      promises.onSend(new NodeId("n2"), message);
       return this;
     }
 
@@ -167,7 +167,8 @@ class PaxosInvariantsTest {
     private void step(Effect effect) {
       var status =
           new ConsensusStatus(id, Role.FOLLOWER, 0, null, 0, 0, 0, 0, Configuration.UNKNOWN);
-      promises.stepped(new WatchedIncarnation.Step(List.of(), List.of(effect), status, status, 0));
+      promises.afterStep(
+          new IncarnationObserver.Step(List.of(), List.of(effect), status, status, 0));
     }
   }
 }

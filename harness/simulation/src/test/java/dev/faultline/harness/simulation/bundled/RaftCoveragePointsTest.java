@@ -32,10 +32,10 @@ class RaftCoveragePointsTest {
   private static final NodeId C = new NodeId("c");
 
   private final Set<Point> reached = EnumSet.noneOf(Point.class);
-  private final RaftProtocol raft = new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND);
-  private final LogCopy.Entries committed = new LogCopy.Entries();
+  private final RaftProtocol raft = new RaftProtocol(ProtocolConfig.defaults(), NodePolicy.SOUND);
+  private final RaftLogModel.Entries committed = new RaftLogModel.Entries();
   private DurableState disk = raft.initialState();
-  private LogCopy log = new LogCopy(new BootState(disk, null, List.of(), 0), committed);
+  private RaftLogModel log = new RaftLogModel(new BootState(disk, null, List.of(), 0), committed);
   private RaftCoveragePoints moments;
   private Consensus core;
   private long nowNanos;
@@ -46,8 +46,8 @@ class RaftCoveragePointsTest {
 
   private void begin(long incarnation) {
     BootState boot = new BootState(disk, null, List.of(), incarnation);
-    LogCopy before = log;
-    log = new LogCopy(boot, committed);
+    RaftLogModel before = log;
+    log = new RaftLogModel(boot, committed);
     moments = new RaftCoveragePoints(boot, log, before, reached::add);
     core = raft.begin(A, new Configuration(List.of(A, B, C)), boot, 0, 1);
   }
@@ -58,9 +58,10 @@ class RaftCoveragePointsTest {
     while (!next.isEmpty()) {
       List<Input> written = new ArrayList<>();
       ConsensusStatus before = core.status();
-      moments.takes(next, before);
+      moments.beforeStep(next, before);
       List<Effect> effects = core.step(next, nowNanos, 1);
-      moments.stepped(new WatchedIncarnation.Step(next, effects, before, core.status(), nowNanos));
+      moments.afterStep(
+          new IncarnationObserver.Step(next, effects, before, core.status(), nowNanos));
       for (Effect effect : effects) {
         if (effect instanceof Effect.Persist persist) {
           log.write(persist, committed);
@@ -105,7 +106,7 @@ class RaftCoveragePointsTest {
     hear(B, new RaftMessage.VoteRequest(1, 0, 0, false));
     assertThat(reached).isEmpty();
     hear(C, new RaftMessage.VoteRequest(1, 0, 0, false));
-    assertThat(reached).containsExactly(Point.VOTE_WANTED_TWICE);
+    assertThat(reached).containsExactly(Point.COMPETING_VOTE_REQUESTS);
   }
 
   @Test
@@ -113,7 +114,7 @@ class RaftCoveragePointsTest {
     hear(B, append(1, 0, 0, 1, 1));
     nowNanos = core.nextDeadlineNanos();
     hear(C, new RaftMessage.VoteRequest(2, 1, 1, false));
-    assertThat(reached).containsExactly(Point.OLD_LOG_REFUSED);
+    assertThat(reached).containsExactly(Point.VOTE_DENIED_FOR_STALE_LOG);
   }
 
   @Test
@@ -154,7 +155,7 @@ class RaftCoveragePointsTest {
     hear(B, new RaftMessage.VoteRequest(1, 0, 0, false));
     begin(2);
     hear(C, new RaftMessage.VoteRequest(1, 0, 0, false));
-    assertThat(reached).containsExactly(Point.VOTE_WANTED_AFTER_RESTART);
+    assertThat(reached).containsExactly(Point.VOTE_REQUEST_AFTER_RESTART);
   }
 
   @Test
@@ -168,6 +169,6 @@ class RaftCoveragePointsTest {
   void aRequestOfALeaderThatIsNoneAnyMore() {
     hear(C, append(2, 0, 0));
     hear(B, append(1, 0, 0));
-    assertThat(reached).containsExactly(Point.OLD_LEADER_HEARD);
+    assertThat(reached).containsExactly(Point.STALE_LEADER_REQUEST);
   }
 }

@@ -169,7 +169,7 @@ class RaftInvariantsTest {
 
   @Test
   void aNodesMembersAreThoseOfTheEntriesThatItHasApplied() {
-    Configuration two = Objects.requireNonNull(MemberChange.broughtBy(removal(1, 1)));
+    Configuration two = Objects.requireNonNull(MemberChange.configurationOf(removal(1, 1)));
     n1.appends(removal(1, 1)).applies(1, two);
     n2.appends(removal(1, 1));
     SharedMachines.assertBreaks(ServerInvariant.MEMBERS_OF_LOG, () -> n2.applies(0, two));
@@ -203,22 +203,26 @@ class RaftInvariantsTest {
 
   @Test
   void aSnapshotHasTheMembersOfItsLastEntry() {
-    Configuration two = Objects.requireNonNull(MemberChange.broughtBy(removal(2, 1)));
+    Configuration two = Objects.requireNonNull(MemberChange.configurationOf(removal(2, 1)));
     byte[] state = new Remembered(1, new SessionTable(), two).toBytes(true);
-    n1.appends(entry(1, 1, 'a'), removal(2, 1)).promises.made(new Snapshot(2, 1, state, List.of()));
+    n1.appends(entry(1, 1, 'a'), removal(2, 1))
+        .promises
+        .onSnapshot(new Snapshot(2, 1, state, List.of()));
     SharedMachines.assertBreaks(
         ServerInvariant.SAME_SNAPSHOT,
-        () -> n1.promises.made(new Snapshot(1, 1, state, List.of())));
+        () -> n1.promises.onSnapshot(new Snapshot(1, 1, state, List.of())));
   }
 
   @Test
   void aSnapshotHasTheTermOfItsLastEntry() {
-    Configuration two = Objects.requireNonNull(MemberChange.broughtBy(removal(1, 1)));
+    Configuration two = Objects.requireNonNull(MemberChange.configurationOf(removal(1, 1)));
     byte[] state = new Remembered(1, new SessionTable(), two).toBytes(true);
-    n1.appends(removal(1, 1), entry(2, 2, 'a')).promises.made(new Snapshot(1, 1, state, List.of()));
+    n1.appends(removal(1, 1), entry(2, 2, 'a'))
+        .promises
+        .onSnapshot(new Snapshot(1, 1, state, List.of()));
     SharedMachines.assertBreaks(
         ServerInvariant.SAME_SNAPSHOT,
-        () -> n1.promises.made(new Snapshot(1, 2, state, List.of())));
+        () -> n1.promises.onSnapshot(new Snapshot(1, 2, state, List.of())));
   }
 
   @Test
@@ -286,7 +290,7 @@ class RaftInvariantsTest {
   @Test
   void aSyncDoesNotVouchForWhatTookAnEntrysPlaceMeanwhile() {
     n1.term(2, null).appends(entry(1, 1, 'a'));
-    Runnable arrives = n1.promises.syncs();
+    Runnable arrives = n1.promises.onSyncStart();
     n1.appends(entry(1, 2, 'b'));
     arrives.run();
     SharedMachines.assertBreaks(
@@ -297,7 +301,7 @@ class RaftInvariantsTest {
   @Test
   void aWriteThatSyncedNothingMadeNothingDurable() {
     n1.term(1, null).syncs().appends(entry(1, 1, 'a'));
-    n1.promises.onceDurable(() -> {});
+    n1.promises.whenDurable(() -> {});
     SharedMachines.assertBreaks(
         ServerInvariant.PERSISTENT_STATE,
         () -> n1.sends("n2", new RaftMessage.AppendResponse(1, true, 1, 0, 0, 1)));
@@ -403,7 +407,7 @@ class RaftInvariantsTest {
   void aLeaderMustHaveEveryAcknowledgedWrite() {
     Entry early = entry(1, 1, 'a');
     n1.term(1, "n1").leads().appends(early);
-    n1.promises.answeredEarly(((Payload.Command) early.payload()).command());
+    n1.promises.onEarlyAck(((Payload.Command) early.payload()).command());
     n2.term(2, "n2");
     SharedMachines.assertBreaks(ServerInvariant.ANSWERED_WRITES_STAY, n2::leads);
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.faultline.checkers.About;
 import dev.faultline.harness.system.InvariantViolationException;
-import dev.faultline.harness.system.Promise;
+import dev.faultline.harness.system.SafetyInvariant;
 import dev.faultline.harness.system.SimulatedMachine;
 import java.lang.reflect.Proxy;
 import java.util.HashMap;
@@ -34,9 +34,9 @@ final class SharedMachines {
                     yield name;
                   }
                   case "joins" -> false;
-                  case "worldNanos" -> 0L;
+                  case "trueTimeNanos" -> 0L;
                   case "nodes" -> List.of("n1", "n2", "n3");
-                  case "hold" -> hold((Promise) arguments[0], arguments[1], arguments[2]);
+                  case "hold" -> hold((SafetyInvariant) arguments[0], arguments[1], arguments[2]);
                   case "shared" ->
                       shared.computeIfAbsent(
                           (Class<?>) arguments[0],
@@ -45,7 +45,7 @@ final class SharedMachines {
                 });
   }
 
-  private Object hold(Promise promise, Object about, Object fact) {
+  private Object hold(SafetyInvariant promise, Object about, Object fact) {
     Object known = facts.putIfAbsent(List.of(promise, about), fact);
     if (known != null && !known.equals(fact)) {
       throw new InvariantViolationException(promise, known + " and " + fact, About.NOTHING);

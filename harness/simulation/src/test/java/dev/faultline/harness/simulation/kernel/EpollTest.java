@@ -15,7 +15,7 @@ class EpollTest {
   private static final int EPOLLONESHOT = 1 << 30;
   private static final int EPOLLET = 1 << 31;
 
-  private static final Owner OWNER = () -> "n1";
+  private static final DescriptorOwner OWNER = () -> "n1";
 
   private final Epoll epoll = new Epoll(OWNER);
   private final EventFd counter = new EventFd(OWNER, 0, false);
@@ -30,7 +30,7 @@ class EpollTest {
   void levelTriggeredEventsRepeatWhileTheFileIsReady() {
     epoll.control(ADD, 1, counter, POLLIN, 7);
     assertThat(reported(9)).isEmpty();
-    counter.set();
+    counter.increment();
     assertThat(reported(9)).containsExactly(7L);
     assertThat(reported(9)).containsExactly(7L);
     counter.clear();
@@ -39,11 +39,11 @@ class EpollTest {
 
   @Test
   void edgeTriggeredEventsAreReportedOnce() {
-    counter.set();
+    counter.increment();
     epoll.control(ADD, 1, counter, POLLIN | EPOLLET, 7);
     assertThat(reported(9)).containsExactly(7L);
     assertThat(reported(9)).isEmpty();
-    counter.set();
+    counter.increment();
     assertThat(reported(9)).as("there is more of it").containsExactly(7L);
     epoll.control(MOD, 1, counter, POLLIN | EPOLLET, 8);
     assertThat(reported(9)).as("it is asked for anew").containsExactly(8L);
@@ -52,9 +52,9 @@ class EpollTest {
   @Test
   void aOneShotEventIsDisabledUntilModified() {
     epoll.control(ADD, 1, counter, POLLIN | EPOLLONESHOT, 7);
-    counter.set();
+    counter.increment();
     assertThat(reported(9)).containsExactly(7L);
-    counter.set();
+    counter.increment();
     assertThat(reported(9)).isEmpty();
     epoll.control(MOD, 1, counter, POLLIN | EPOLLONESHOT, 7);
     assertThat(reported(9)).containsExactly(7L);

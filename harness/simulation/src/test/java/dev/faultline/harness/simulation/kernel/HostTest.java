@@ -98,7 +98,7 @@ class HostTest {
     scheduler.after(
         Duration.ofSeconds(1).toNanos(),
         () -> {
-          assertThat(socket.isDialling()).isTrue();
+          assertThat(socket.isConnecting()).isTrue();
           network.unplug("n2", false);
         });
 

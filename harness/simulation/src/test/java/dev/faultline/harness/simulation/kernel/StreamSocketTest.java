@@ -44,7 +44,7 @@ class StreamSocketTest {
     return create(() -> name);
   }
 
-  private StreamSocket create(Owner owner) {
+  private StreamSocket create(DescriptorOwner owner) {
     return StreamSocket.create(network, owner, /* isIpv6= */ false);
   }
 
@@ -91,7 +91,7 @@ class StreamSocketTest {
     write(client, "last words");
     client.shutdown(/* input= */ false, /* output= */ true);
     scheduler.runUntilIdle();
-    assertThat(server.ready(POLLIN | POLLRDHUP)).isEqualTo(POLLIN | POLLRDHUP);
+    assertThat(server.readyEvents(POLLIN | POLLRDHUP)).isEqualTo(POLLIN | POLLRDHUP);
     assertThat(server.peek(ByteBuffer.allocate(4))).isEqualTo(4);
     assertThat(read(server)).isEqualTo(10);
     assertThat(read(server)).isZero();
@@ -102,7 +102,7 @@ class StreamSocketTest {
 
   private void armFirstCall(CallFault.Effect effect, Duration delay) {
     network
-        .calls()
+        .callInjector()
         .arm(new CallFault(effect, 1, delay), Set.of(new Link("client", "server")), () -> {});
   }
 
@@ -152,7 +152,7 @@ class StreamSocketTest {
     scheduler.runUntilIdle();
     server.close();
     scheduler.runUntilIdle();
-    assertThat(client.ready(0)).isEqualTo(POLLERR | POLLHUP);
+    assertThat(client.readyEvents(0)).isEqualTo(POLLERR | POLLHUP);
     assertThat(read(client)).isEqualTo(-Errno.ECONNRESET);
     assertThat(read(client)).isZero();
     assertThat(write(client, "more")).isEqualTo(-Errno.EPIPE);
@@ -197,7 +197,7 @@ class StreamSocketTest {
     client.connect(LoopbackNetwork.loopback(PORT));
     assertThat(client.connect(LoopbackNetwork.loopback(PORT))).isEqualTo(-Errno.EALREADY);
     scheduler.runUntilIdle();
-    assertThat(client.ready()).isEqualTo(OVER | POLLERR | POLLRDHUP);
+    assertThat(client.readyEvents()).isEqualTo(OVER | POLLERR | POLLRDHUP);
     assertThat(client.connect(LoopbackNetwork.loopback(PORT))).isEqualTo(-Errno.ECONNREFUSED);
     StreamSocket next = create("server");
     next.bind(InetAddress.getLoopbackAddress(), PORT);
@@ -214,7 +214,7 @@ class StreamSocketTest {
     int sent = client.write(much);
     assertThat(sent).isLessThan(1 << 20);
     assertThat(client.write(much)).isEqualTo(-Errno.EAGAIN);
-    assertThat(client.ready(POLLOUT)).isZero();
+    assertThat(client.readyEvents(POLLOUT)).isZero();
     scheduler.runUntilIdle();
     assertThat(read(server)).isEqualTo(100);
     assertThat(client.write(much)).isEqualTo(100);

@@ -7,8 +7,8 @@ import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
@@ -54,8 +54,8 @@ class ProgramClusterTest {
           }
         };
     Seed seed = new Seed(1);
-    Surroundings surroundings =
-        new Surroundings(
+    SimulationContext surroundings =
+        new SimulationContext(
             scheduler,
             seed,
             List.of(),
@@ -112,7 +112,7 @@ class ProgramClusterTest {
 
   @Test
   void anExitOfANodeIsReported() {
-    machines.getFirst().exited().accept(1);
+    machines.getFirst().onExit().accept(1);
 
     assertThat(reported).containsExactly("n1 exited");
   }
@@ -123,7 +123,7 @@ class ProgramClusterTest {
 
     assertThat(cluster.kill("n1")).isCompletedExceptionally();
     assertThat(cluster.start("n1")).isCompletedExceptionally();
-    machines.getFirst().exited().accept(1);
+    machines.getFirst().onExit().accept(1);
 
     assertThat(calls).doesNotContain("start");
     assertThat(reported)
@@ -134,7 +134,7 @@ class ProgramClusterTest {
   void aNodeIsNotRestartedAfterARandomPowerFailureHasFailed() {
     failingMethod = "losePower";
 
-    machines.getFirst().powerFails().run();
+    machines.getFirst().triggerPowerFailure().run();
     scheduler.runUntilIdle();
 
     assertThat(calls).containsExactly("losePower");

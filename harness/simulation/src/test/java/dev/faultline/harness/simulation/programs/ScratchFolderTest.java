@@ -17,8 +17,8 @@ class ScratchFolderTest {
   /** Consul does otherwise with a seed if the name of its directory is longer. */
   @Test
   void foldersOfSeedsHaveNamesOfOneLengthWhereverTheyLie() {
-    Path inMemory = ScratchFolder.ofSeed(Path.of("/dev/shm"), 123);
-    Path onDisk = ScratchFolder.ofSeed(Path.of("/var/tmp/runner"), 999);
+    Path inMemory = ScratchFolder.seedFolder(Path.of("/dev/shm"), 123);
+    Path onDisk = ScratchFolder.seedFolder(Path.of("/var/tmp/runner"), 999);
 
     assertThat(inMemory.toString()).startsWith("/dev/shm/faultline-0").endsWith("0123");
     assertThat(onDisk.toString()).hasSameSizeAs(inMemory.toString());
@@ -26,7 +26,7 @@ class ScratchFolderTest {
 
   @Test
   void sweepingDeletesOnlyWhatASimulationCreated(@TempDir Path place) throws IOException {
-    Path left = ScratchFolder.ofSeed(place, 123);
+    Path left = ScratchFolder.seedFolder(place, 123);
     Files.createDirectories(left.resolve("run/n1"));
     Files.createFile(left.resolve("lock"));
     Path release = Files.createDirectories(place.resolve("faultline-0.1.0/lib"));
@@ -68,13 +68,13 @@ class ScratchFolderTest {
         });
 
     while (!otherSimulation.isDone()) {
-      assertThatCode(ScratchFolder::check).doesNotThrowAnyException();
+      assertThatCode(ScratchFolder::checkFreeSpace).doesNotThrowAnyException();
     }
   }
 
   @Test
   void aLongPlaceStillLeavesRoomForTheNumber() {
     Path place = Path.of("/" + "a".repeat(60));
-    assertThat(ScratchFolder.ofSeed(place, 123)).isEqualTo(place.resolve("faultline-0123"));
+    assertThat(ScratchFolder.seedFolder(place, 123)).isEqualTo(place.resolve("faultline-0123"));
   }
 }

@@ -21,13 +21,14 @@ import org.junit.jupiter.api.Test;
 class TlsLoopTest {
 
   /** A connection to the JDK's TLS server, which requires a client certificate and echoes data. */
-  private static final class Echo implements ClientLoop, ClientLoop.Wire, ClientLoop.Listener {
+  private static final class Echo
+      implements ClientLoop, ClientLoop.ClientSocket, ClientLoop.Listener {
 
     final ByteArrayOutputStream sent = new ByteArrayOutputStream();
     final ByteArrayOutputStream echoed = new ByteArrayOutputStream();
     final List<String> events = new ArrayList<>();
     final SSLEngine server;
-    final Wire client;
+    final ClientSocket client;
     private final List<Listener> sockets = new ArrayList<>();
     private final ByteBuffer toEcho = ByteBuffer.allocate(1 << 20);
     private int consumed;
@@ -67,13 +68,13 @@ class TlsLoopTest {
     }
 
     @Override
-    public Wire dial(InetSocketAddress address, Listener listener) {
+    public ClientSocket dial(InetSocketAddress address, Listener listener) {
       sockets.add(listener);
       return this;
     }
 
     @Override
-    public Runnable after(Duration delay, Runnable task) {
+    public Runnable schedule(Duration delay, Runnable task) {
       throw new UnsupportedOperationException();
     }
 
@@ -96,7 +97,7 @@ class TlsLoopTest {
     }
 
     @Override
-    public void broken(String why) {
+    public void connectionFailed(String why) {
       events.add(why);
     }
 

@@ -44,7 +44,7 @@ public final class BlockingClients<C> implements ClientFactory {
    * The adapter for a client library, which opens, uses and closes connections. All methods may
    * block.
    */
-  public interface Library<C> {
+  public interface Adapter<C> {
 
     /** Connects to {@code node}. Must not change the system's data. */
     C connect(InetSocketAddress node) throws Exception;
@@ -58,27 +58,27 @@ public final class BlockingClients<C> implements ClientFactory {
     /**
      * Classifies an exception as an operation error.
      *
-     * @param passed whether the gate was passed; if not, the error is definite
+     * @param gatePassed whether the gate was passed; if not, the error is definite
      */
-    default OperationError error(Exception error, boolean passed) {
+    default OperationError error(Exception error, boolean gatePassed) {
       Throwable reported =
           error.getMessage() == null && error.getCause() != null ? error.getCause() : error;
       return new OperationError(
           error.getClass().getSimpleName(),
           Objects.requireNonNullElse(reported.getMessage(), reported.toString()),
-          !passed);
+          !gatePassed);
     }
 
     /**
      * Resets a connection for reuse after an error. Returns false if it cannot be reused, in which
      * case the next operation opens a new one.
      */
-    default boolean clear(C connection) {
+    default boolean reset(C connection) {
       return false;
     }
 
     /** Closes {@code connection}, and unblocks any thread that is waiting for a response on it. */
-    void drop(C connection);
+    void disconnect(C connection);
 
     /** See {@link ClientFactory#dependsOnNode}. */
     default boolean dependsOnNode() {
@@ -115,14 +115,14 @@ public final class BlockingClients<C> implements ClientFactory {
   }
 
   private enum Phase {
-    WORKING,
-    PASSED,
-    OVER,
+    BEFORE_GATE,
+    PAST_GATE,
+    FINISHED,
     ABANDONED
   }
 
   private final Object driver;
-  private final Library<C> library;
+  private final Adapter<C> adapter;
   private final Set<Class<? extends Operation>> operations;
   private final Map<String, InetSocketAddress> nodes;
   private final Duration timeout;
@@ -130,12 +130,12 @@ public final class BlockingClients<C> implements ClientFactory {
 
   public BlockingClients(
       Object driver,
-      Library<C> library,
+      Adapter<C> adapter,
       Set<Class<? extends Operation>> operations,
       Map<String, InetSocketAddress> nodes,
       Duration timeout) {
     this.driver = driver;
-    this.library = library;
+    this.adapter = adapter;
     this.operations = operations;
     this.nodes = nodes;
     this.timeout = timeout;
@@ -143,7 +143,7 @@ public final class BlockingClients<C> implements ClientFactory {
     this.threads =
         Executors.newCachedThreadPool(task ->
             factory.newThread(() -> {
-              Plugins.showClassesOf(driver);
+              Plugins.useClassLoaderOf(driver);
               task.run();
             }));
   }
@@ -155,7 +155,7 @@ public final class BlockingClients<C> implements ClientFactory {
 
   @Override
   public boolean dependsOnNode() {
-    return library.dependsOnNode();
+    return adapter.dependsOnNode();
   }
 
   @Override
@@ -170,14 +170,14 @@ public final class BlockingClients<C> implements ClientFactory {
   @Override
   public void close() {
     threads.shutdownNow();
-    library.close();
+    adapter.close();
   }
 
   /**
    * Returns the outcome of an operation that ended with {@code error}: failed if the error is
    * definite or the operation is read-only, and otherwise unknown.
    */
-  public static Outcome ended(Operation operation, OperationError error) {
+  public static Outcome errorOutcome(Operation operation, OperationError error) {
     return error.definite() || operation.isReadOnly()
         ? new Outcome.Fail(error)
         : new Outcome.Info(error);
@@ -186,11 +186,11 @@ public final class BlockingClients<C> implements ClientFactory {
   /**
    * Closes a connection in the background, or on the calling thread once the pool has shut down.
    */
-  private void drop(C connection) {
+  private void disconnect(C connection) {
     try {
-      threads.execute(() -> library.drop(connection));
+      threads.execute(() -> adapter.disconnect(connection));
     } catch (RejectedExecutionException unused) {
-      library.drop(connection);
+      adapter.disconnect(connection);
     }
   }
 
@@ -210,7 +210,7 @@ public final class BlockingClients<C> implements ClientFactory {
       latest = attempt;
       return CompletableFuture.supplyAsync(attempt::perform, threads)
           .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
-          .thenApply(outcome -> outcome == null ? attempt.giveUp() : outcome);
+          .thenApply(outcome -> outcome == null ? attempt.onTimeout() : outcome);
     }
 
     @Override
@@ -220,9 +220,9 @@ public final class BlockingClients<C> implements ClientFactory {
 
     @Override
     public CompletionStage<Void> close() {
-      C left = idle.getAndSet(null);
-      if (left != null) {
-        drop(left);
+      C idleConnection = idle.getAndSet(null);
+      if (idleConnection != null) {
+        disconnect(idleConnection);
       }
       return CompletableFuture.completedStage(null);
     }
@@ -232,7 +232,7 @@ public final class BlockingClients<C> implements ClientFactory {
   private final class Attempt implements Gate {
     private final NodeClient client;
     private final Operation operation;
-    private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WORKING);
+    private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.BEFORE_GATE);
     private volatile @Nullable C connection;
     private volatile @Nullable String redirectedTo;
 
@@ -242,25 +242,26 @@ public final class BlockingClients<C> implements ClientFactory {
     }
 
     /** Handles a timeout. If the operation has not passed the gate yet, it never will. */
-    Outcome giveUp() {
+    Outcome onTimeout() {
       Phase reached = phase.getAndSet(Phase.ABANDONED);
-      C used = connection;
-      if (used != null) {
-        drop(used);
+      C current = connection;
+      if (current != null) {
+        disconnect(current);
       }
-      return ended(
-          operation, new OperationError("timeout", "no answer in time", reached == Phase.WORKING));
+      return errorOutcome(
+          operation,
+          new OperationError("timeout", "no answer in time", reached == Phase.BEFORE_GATE));
     }
 
     Outcome perform() {
       try {
-        C used = client.idle.getAndSet(null);
-        if (used == null) {
-          used = library.connect(client.node);
+        C current = client.idle.getAndSet(null);
+        if (current == null) {
+          current = adapter.connect(client.node);
         }
-        connection = used;
-        Outcome outcome = library.perform(used, operation, this);
-        keep(used);
+        connection = current;
+        Outcome outcome = adapter.perform(current, operation, this);
+        recycle(current);
         return outcome;
       } catch (ExecutionException e) {
         return failed(e.getCause() instanceof Exception cause ? cause : e);
@@ -276,34 +277,36 @@ public final class BlockingClients<C> implements ClientFactory {
 
     @Override
     public void pass() {
-      if (!phase.compareAndSet(Phase.WORKING, Phase.PASSED) && phase.get() != Phase.PASSED) {
+      if (!phase.compareAndSet(Phase.BEFORE_GATE, Phase.PAST_GATE)
+          && phase.get() != Phase.PAST_GATE) {
         throw new CancellationException("it took too long");
       }
     }
 
     private Outcome failed(Exception e) {
-      boolean passed = phase.get() == Phase.PASSED;
+      boolean gatePassed = phase.get() == Phase.PAST_GATE;
       OperationError error =
           Defects.isInDriver(e, driver)
-              ? new OperationError(Defects.CODE, "the driver threw " + e, !passed)
-              : library.error(e, passed);
-      C used = connection;
-      if (used != null && library.clear(used)) {
-        keep(used);
-      } else if (used != null) {
-        library.drop(used);
+              ? new OperationError(Defects.CODE, "the driver threw " + e, !gatePassed)
+              : adapter.error(e, gatePassed);
+      C current = connection;
+      if (current != null && adapter.reset(current)) {
+        recycle(current);
+      } else if (current != null) {
+        adapter.disconnect(current);
       }
-      return ended(operation, error);
+      return errorOutcome(operation, error);
     }
 
     /**
      * Keeps the connection for the next operation, or closes it if this operation has timed out.
      */
-    private void keep(C used) {
-      if (phase.getAndUpdate(now -> now == Phase.ABANDONED ? now : Phase.OVER) == Phase.ABANDONED) {
-        library.drop(used);
+    private void recycle(C current) {
+      if (phase.getAndUpdate(state -> state == Phase.ABANDONED ? state : Phase.FINISHED)
+          == Phase.ABANDONED) {
+        adapter.disconnect(current);
       } else {
-        client.idle.set(used);
+        client.idle.set(current);
       }
     }
   }

@@ -41,7 +41,7 @@ public final class EventLoopHttp implements AutoCloseable {
    * Sends a request. The result fails with a {@link ConnectException} if the request was never
    * sent, and otherwise with another {@link IOException}. Cancelling it closes the connection.
    */
-  public CompletableFuture<HttpAnswer> send(
+  public CompletableFuture<HttpReply> send(
       String method, URI uri, Map<String, String> headers, String body, Duration timeout) {
     InetSocketAddress server = address(uri);
     if (server == null) {
@@ -58,16 +58,17 @@ public final class EventLoopHttp implements AutoCloseable {
             new HttpResponseParser(method),
             new CompletableFuture<>());
     Runnable cancelTimer =
-        loop.after(timeout, () -> connection.fail(new HttpTimeoutException("no response in time")));
+        loop.schedule(
+            timeout, () -> connection.fail(new HttpTimeoutException("no response in time")));
     var unused =
-        exchange.answer.whenComplete((answer, failure) -> {
+        exchange.response.whenComplete((response, failure) -> {
           cancelTimer.run();
-          if (exchange.answer.isCancelled()) {
+          if (exchange.response.isCancelled()) {
             connection.close();
           }
         });
     connection.begin(exchange);
-    return exchange.answer;
+    return exchange.response;
   }
 
   private @Nullable InetSocketAddress address(URI uri) {
@@ -107,12 +108,12 @@ public final class EventLoopHttp implements AutoCloseable {
   /** One request and its response. */
   @SuppressWarnings("ArrayRecordComponent") // Exchanges are never compared.
   private record Exchange(
-      byte[] request, HttpResponseParser parser, CompletableFuture<HttpAnswer> answer) {}
+      byte[] request, HttpResponseParser parser, CompletableFuture<HttpReply> response) {}
 
   private final class Connection implements ClientLoop.Listener {
 
     private final InetSocketAddress server;
-    private final ClientLoop.Wire wire;
+    private final ClientLoop.ClientSocket wire;
     private boolean isConnected;
     private @Nullable Exchange current;
 
@@ -160,28 +161,28 @@ public final class EventLoopHttp implements AutoCloseable {
       if (!exchange.parser.isPersistent()) {
         close();
       }
-      exchange.answer.complete(exchange.parser.answer());
+      exchange.response.complete(exchange.parser.response());
     }
 
     @Override
-    public void closedByServer(String why) {
+    public void closedByServer(String reason) {
       if (current != null && current.parser.endsWithConnection()) {
         finish(current);
       } else {
-        broken(why);
+        connectionFailed(reason);
       }
     }
 
     @Override
-    public void broken(String why) {
-      fail(new IOException(why));
+    public void connectionFailed(String reason) {
+      fail(new IOException(reason));
     }
 
     void fail(IOException cause) {
       Exchange exchange = current;
       close();
       if (exchange != null) {
-        exchange.answer.completeExceptionally(
+        exchange.response.completeExceptionally(
             isConnected ? cause : new ConnectException(cause.getMessage()));
       }
     }

@@ -33,7 +33,7 @@ final class EventLoopHttpClients implements ClientFactory {
   private final Map<String, InetSocketAddress> endpoints;
   private final Duration timeout;
   private final EventLoopHttp http;
-  private final AtomicBoolean findsValues = new AtomicBoolean();
+  private final AtomicBoolean hasReadNumber = new AtomicBoolean();
 
   EventLoopHttpClients(
       HttpDriver driver,
@@ -78,7 +78,8 @@ final class EventLoopHttpClients implements ClientFactory {
     public CompletionStage<Outcome> invoke(Operation operation) {
       latest = null;
       try {
-        latest = new Attempt(operation, new HttpOperation(driver, origin, operation, findsValues));
+        latest =
+            new Attempt(operation, new HttpOperation(driver, origin, operation, hasReadNumber));
       } catch (IllegalArgumentException e) { // The arguments make an invalid URI.
         return CompletableFuture.completedStage(new Outcome.Fail(HttpOperation.error(e, false)));
       } catch (RuntimeException e) {
@@ -105,7 +106,7 @@ final class EventLoopHttpClients implements ClientFactory {
     private final Operation operation;
     private final HttpOperation call;
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    private CompletableFuture<HttpAnswer> pending = new CompletableFuture<>();
+    private CompletableFuture<HttpReply> pending = new CompletableFuture<>();
     private @Nullable String redirectedTo;
 
     Attempt(Operation operation, HttpOperation call) {
@@ -116,7 +117,7 @@ final class EventLoopHttpClients implements ClientFactory {
     CompletionStage<Outcome> start() {
       // The first request's timer expires before this one, and knows whether the request was sent.
       send();
-      Runnable cancelTimer = loop.after(timeout, () -> end(TIMEOUT));
+      Runnable cancelTimer = loop.schedule(timeout, () -> fail(TIMEOUT));
       return outcome.whenComplete((unused, failure) -> {
         cancelTimer.run();
         pending.cancel(false);
@@ -126,20 +127,20 @@ final class EventLoopHttpClients implements ClientFactory {
     private void send() {
       pending = http.send(call.method(), call.uri(), call.headers(), call.body(), timeout);
       var unused =
-          pending.whenComplete((answer, failure) -> {
+          pending.whenComplete((response, failure) -> {
             if (failure == null) {
-              answered(answer);
+              onResponse(response);
             } else if (failure instanceof HttpTimeoutException) {
-              end(TIMEOUT);
+              fail(TIMEOUT);
             } else if (failure instanceof IOException e) {
-              end(HttpOperation.error(call.failed(e), true));
+              fail(HttpOperation.error(call.wrapFailure(e), true));
             }
           });
     }
 
-    private void answered(HttpAnswer answer) {
+    private void onResponse(HttpReply response) {
       try {
-        Optional<Outcome> result = call.answered(answer);
+        Optional<Outcome> result = call.onResponse(response);
         if (result.isPresent()) {
           outcome.complete(result.get());
         } else {
@@ -149,17 +150,17 @@ final class EventLoopHttpClients implements ClientFactory {
           send();
         }
       } catch (IllegalArgumentException e) { // The redirect's location is invalid.
-        end(HttpOperation.error(e, true));
+        fail(HttpOperation.error(e, true));
       } catch (RuntimeException e) {
-        end(new OperationError(Defects.CODE, "the driver threw " + e, false));
+        fail(new OperationError(Defects.CODE, "the driver threw " + e, false));
       }
     }
 
-    private void end(OperationError error) {
+    private void fail(OperationError error) {
       outcome.complete(
           call.readsVersion()
               ? new Outcome.Fail(new OperationError(error.code(), error.message(), true))
-              : BlockingClients.ended(operation, error));
+              : BlockingClients.errorOutcome(operation, error));
     }
   }
 }

@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record HttpDriver(
     Map<String, Request> requests,
-    HttpAnswers answers,
+    HttpOutcomeMapper outcomeMapper,
     Map<String, String> headers,
     @Nullable HttpLeadership leadership,
     @Nullable HttpReplica replica,
@@ -108,7 +108,7 @@ public record HttpDriver(
    *
    * @param rules the file's custom operations and rules
    */
-  public static HttpDriver read(YamlNode http, FileRules rules) {
+  public static HttpDriver read(YamlNode http, SystemFileRules rules) {
     YamlNode.Mapping keys =
         http.mapping(
             "'http'",
@@ -124,11 +124,11 @@ public record HttpDriver(
       }
     }
     requests.putAll(requestsOf(rules.commands()));
-    if (rules.isNone() && !(requests.containsKey("read") && requests.containsKey("write"))) {
-      throw keys.wrong("'read' and 'write' are required, for example  read: GET /kv/{key}");
+    if (rules.isEmpty() && !(requests.containsKey("read") && requests.containsKey("write"))) {
+      throw keys.error("'read' and 'write' are required, for example  read: GET /kv/{key}");
     }
     Map<String, String> headers = new LinkedHashMap<>();
-    keys.within("headers", List.of())
+    keys.childMapping("headers", List.of())
         .texts()
         .forEach((name, text) -> headers.put(name, text.value()));
     Request remove =
@@ -139,27 +139,31 @@ public record HttpDriver(
     HttpLeadership leadership = keys.value("leads").map(HttpLeadership::read).orElse(null);
     HttpReplica replica = keys.value("replica").map(HttpReplica::read).orElse(null);
     return new HttpDriver(
-        requests, HttpAnswers.read(keys), headers, leadership, replica, null, remove, "");
+        requests, HttpOutcomeMapper.read(keys), headers, leadership, replica, null, remove, "");
   }
 
-  private static Map<String, Request> requestsOf(Map<String, FileRules.Command> commands) {
+  private static Map<String, Request> requestsOf(Map<String, SystemFileRules.Command> commands) {
     Map<String, Request> requests = new LinkedHashMap<>();
     commands.forEach((name, command) ->
-        requests.put(name, request(command.only("request"), command.arguments(), command.value())));
+        requests.put(
+            name, request(command.singleText("request"), command.arguments(), command.value())));
     return requests;
   }
 
   /**
    * Returns a driver that sends only {@code queries}, with the headers and statuses of {@code
-   * like}, if any.
+   * base}, if any.
    */
-  static HttpDriver withOnly(Map<String, FileRules.Command> queries, @Nullable HttpDriver like) {
+  static HttpDriver forQueries(
+      Map<String, SystemFileRules.Command> queries, @Nullable HttpDriver base) {
     return new HttpDriver(
         requestsOf(queries),
-        like == null ? HttpAnswers.read(new YamlNode.Mapping("", Map.of())) : like.answers,
-        like == null
+        base == null
+            ? HttpOutcomeMapper.read(new YamlNode.Mapping("", Map.of()))
+            : base.outcomeMapper,
+        base == null
             ? Map.of()
-            : Maps.filterValues(like.headers, header -> !like.usesVariable(header, List.of())),
+            : Maps.filterValues(base.headers, header -> !base.usesVariable(header, List.of())),
         null,
         null,
         null,
@@ -180,13 +184,13 @@ public record HttpDriver(
                 .anyMatch(text -> text.contains("{" + VERSION + "}"));
     Optional<YamlNode.Text> version = keys.text(VERSION);
     if (isSent && version.isEmpty()) {
-      throw keys.wrong(
+      throw keys.error(
           "{version} requires the key 'version': the header, such as ETag, or the JSON pointer at which a read returns it");
     }
     if (version.isPresent() && (!isSent || keys.text(READ.f()).isEmpty())) {
       throw version
           .get()
-          .wrong("'version' requires 'read' and 'cas', and {version} in 'cas' or in 'headers'");
+          .error("'version' requires 'read' and 'cas', and {version} in 'cas' or in 'headers'");
     }
   }
 
@@ -199,18 +203,20 @@ public record HttpDriver(
   static Request request(YamlNode.Text text, List<String> variables, Optional<String> value) {
     Matcher parts = REQUEST.matcher(text.value().strip());
     if (!parts.matches()) {
-      throw text.wrong(
+      throw text.error(
           "'"
               + text.value()
               + "' is not a valid request; write METHOD /path [body], for example  PUT /kv/{key} {value}");
     }
-    FileRules.refuseMistyped(text, VARIABLE, variables);
+    SystemFileRules.rejectMistypedVariables(text, VARIABLE, variables);
     for (MatchResult found : VARIABLE.matcher(parts.group(2)).results().toList()) {
       if (!variables.contains(found.group(1))) { // Braces in a path are never literal.
-        throw text.wrong(
+        throw text.error(
             "unknown variable '%s' in '%s'%s"
                 .formatted(
-                    found.group(1), text.value(), NearestName.choice(found.group(1), variables)));
+                    found.group(1),
+                    text.value(),
+                    NearestName.hintWithChoices(found.group(1), variables)));
       }
     }
     String body = Optional.ofNullable(parts.group(3)).orElse("");
@@ -223,7 +229,8 @@ public record HttpDriver(
   @Override
   public Optional<? extends SystemDriver> withTls(SSLContext context) {
     return Optional.of(
-        new HttpDriver(requests, answers, headers, leadership, replica, context, remove, prefix));
+        new HttpDriver(
+            requests, outcomeMapper, headers, leadership, replica, context, remove, prefix));
   }
 
   /**
@@ -232,20 +239,21 @@ public record HttpDriver(
    * @throws UserError if a request of the system file could reach keys without the prefix
    */
   @Override
-  public Optional<Keyspace> withKeyPrefix(String own) {
+  public Optional<Keyspace> withKeyPrefix(String keyPrefix) {
     // Custom operations may use keys that are not known here.
     return remove == null || !FUNCTIONS.containsAll(requests.keySet())
         ? Optional.empty()
         : Optional.of(
             HttpKeyspace.of(
-                new HttpDriver(requests, answers, headers, leadership, replica, tls, remove, own),
+                new HttpDriver(
+                    requests, outcomeMapper, headers, leadership, replica, tls, remove, keyPrefix),
                 remove));
   }
 
   /** Sends a request that is not for a single key, and blocks until it has the response. */
-  HttpResponse<String> ask(InetSocketAddress node, Request request, Duration timeout)
+  HttpResponse<String> sendBlocking(InetSocketAddress node, Request request, Duration timeout)
       throws IOException {
-    Requests sender = new Requests(Map.of(), timeout);
+    RequestSender sender = new RequestSender(Map.of(), timeout);
     try {
       return sender.send(sender.build(node, request, timeout));
     } catch (InterruptedException e) {
@@ -258,7 +266,7 @@ public record HttpDriver(
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
     return new BlockingClients<>(
-        this, new Requests(endpoints, timeout), operations(), endpoints, timeout);
+        this, new RequestSender(endpoints, timeout), operations(), endpoints, timeout);
   }
 
   /** Returns clients that run on {@code loop} instead of threads. They use TLS if it does. */
@@ -274,14 +282,14 @@ public record HttpDriver(
 
   @Override
   public SystemUnderTest.StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
-    Requests sender = new Requests(endpoints, STATUS_CONNECT_TIMEOUT);
+    RequestSender sender = new RequestSender(endpoints, STATUS_CONNECT_TIMEOUT);
     return Objects.requireNonNull(leadership)
         .probe(
-            answers,
+            outcomeMapper,
             endpoints,
             (node, request, timeout) ->
                 BlockingProbe.ask(
-                        () -> HttpAnswer.of(sender.send(sender.build(node, request, timeout))))
+                        () -> HttpReply.of(sender.send(sender.build(node, request, timeout))))
                     .toCompletableFuture()
                     .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS),
             sender::close);
@@ -293,7 +301,7 @@ public record HttpDriver(
     EventLoopHttp http = new EventLoopHttp(loop);
     return Objects.requireNonNull(leadership)
         .probe(
-            answers,
+            outcomeMapper,
             endpoints,
             (node, request, timeout) ->
                 http.send(
@@ -307,23 +315,23 @@ public record HttpDriver(
 
   /** Returns the operations for which the system file has requests. */
   Set<Class<? extends Operation>> operations() {
-    Set<Class<? extends Operation>> known = new LinkedHashSet<>();
+    Set<Class<? extends Operation>> supported = new LinkedHashSet<>();
     if (!FUNCTIONS.containsAll(requests.keySet())) {
-      known.addAll(FileRules.OPERATIONS);
+      supported.addAll(SystemFileRules.OPERATIONS);
     }
     for (Operation each : List.of(READ, WRITE, CAS)) {
       if (requests.containsKey(each.f())) {
-        known.add(each.getClass());
+        supported.add(each.getClass());
       }
     }
     if (replica != null) {
-      known.add(ReadReplica.class);
+      supported.add(ReadReplica.class);
     }
-    return known;
+    return supported;
   }
 
   /** Sends one request per operation, over the pooled connections of the JDK's HTTP client. */
-  private final class Requests implements BlockingClients.Library<String> {
+  private final class RequestSender implements BlockingClients.Adapter<String> {
     private final Map<String, InetSocketAddress> endpoints;
     private final HttpClient.Builder builder;
     private final Duration timeout;
@@ -334,14 +342,16 @@ public record HttpDriver(
      */
     private @Nullable HttpClient http;
 
-    private final AtomicBoolean findsValues = new AtomicBoolean();
+    private final AtomicBoolean hasReadNumber = new AtomicBoolean();
 
-    Requests(Map<String, InetSocketAddress> endpoints, Duration timeout) {
+    RequestSender(Map<String, InetSocketAddress> endpoints, Duration timeout) {
       this.endpoints = endpoints;
       // Shorter than the operation timeout, so that a request that was never sent fails definitely.
-      Duration connecting = timeout.multipliedBy(9).dividedBy(10);
+      Duration connectTimeout = timeout.multipliedBy(9).dividedBy(10);
       HttpClient.Builder plain =
-          HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(connecting);
+          HttpClient.newBuilder()
+              .version(HttpClient.Version.HTTP_1_1)
+              .connectTimeout(connectTimeout);
       this.builder = tls == null ? plain : plain.sslContext(tls);
       this.timeout = timeout;
     }
@@ -362,7 +372,7 @@ public record HttpDriver(
     @Override
     public Outcome perform(String origin, Operation operation, BlockingClients.Gate gate)
         throws IOException, InterruptedException {
-      HttpOperation call = new HttpOperation(HttpDriver.this, origin, operation, findsValues);
+      HttpOperation call = new HttpOperation(HttpDriver.this, origin, operation, hasReadNumber);
       long deadlineNanos = System.nanoTime() + timeout.toNanos();
       while (true) {
         if (!call.readsVersion()) {
@@ -380,9 +390,9 @@ public record HttpDriver(
                   ? send(request.method(method, HttpRequest.BodyPublishers.ofString(call.body())))
                   : sendOnce(request, method, call.body());
         } catch (IOException e) {
-          throw call.failed(e);
+          throw call.wrapFailure(e);
         }
-        Optional<Outcome> outcome = call.answered(HttpAnswer.of(response));
+        Optional<Outcome> outcome = call.onResponse(HttpReply.of(response));
         if (outcome.isPresent()) {
           return outcome.get();
         }
@@ -427,12 +437,12 @@ public record HttpDriver(
     }
 
     @Override
-    public OperationError error(Exception error, boolean passed) {
-      return HttpOperation.error(error, passed);
+    public OperationError error(Exception error, boolean gatePassed) {
+      return HttpOperation.error(error, gatePassed);
     }
 
     @Override
-    public void drop(String origin) {}
+    public void disconnect(String origin) {}
 
     @Override
     public synchronized void close() {
@@ -484,7 +494,7 @@ public record HttpDriver(
     Map<String, String> all = new LinkedHashMap<>();
     headers.forEach((name, template) -> {
       if (!usesVariable(template, request.variables())) {
-        all.put(name, filledIn(template, arguments));
+        all.put(name, substitute(template, arguments));
       }
     });
     if (request.isJson() && headers.keySet().stream().noneMatch(CONTENT_TYPE::equalsIgnoreCase)) {
@@ -502,7 +512,7 @@ public record HttpDriver(
 
   /** Returns the values of the variables for {@code operation}, as a new map. */
   Map<String, String> argumentsOf(Operation operation) {
-    Map<String, String> arguments = new LinkedHashMap<>(FileRules.argumentsOf(operation));
+    Map<String, String> arguments = new LinkedHashMap<>(SystemFileRules.argumentsOf(operation));
     if (!prefix.isEmpty()) {
       arguments.computeIfPresent("key", (unused, key) -> HttpKeyspace.prefixed(prefix, key));
     }
@@ -510,7 +520,7 @@ public record HttpDriver(
   }
 
   /** Replaces the variables in {@code template} with their values. */
-  static String filledIn(String template, Map<String, String> arguments) {
+  static String substitute(String template, Map<String, String> arguments) {
     return VARIABLE
         .matcher(template)
         .replaceAll(found ->

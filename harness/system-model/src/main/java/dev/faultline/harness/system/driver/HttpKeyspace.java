@@ -2,7 +2,7 @@ package dev.faultline.harness.system.driver;
 
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.system.Keyspace;
-import dev.faultline.harness.system.NodesInTurn;
+import dev.faultline.harness.system.NodeFailover;
 import dev.faultline.harness.system.driver.HttpDriver.Request;
 import dev.faultline.workloads.client.ClientFactory;
 import java.io.IOException;
@@ -19,11 +19,11 @@ import java.util.regex.Pattern;
  */
 record HttpKeyspace(HttpDriver driver, Request remove) implements Keyspace {
 
-  private static final Duration REMOVED_WITHIN = Duration.ofSeconds(5);
+  private static final Duration REMOVE_TIMEOUT = Duration.ofSeconds(5);
   private static final int NOT_FOUND = 404;
 
   /** Servers resolve this path segment, which would lead out of the prefix. */
-  private static final Pattern PARENT = Pattern.compile("(?i)(^|/)(\\.|%2e){2}($|[/?])");
+  private static final Pattern PARENT_SEGMENT = Pattern.compile("(?i)(^|/)(\\.|%2e){2}($|[/?])");
 
   /** Characters that cannot end a path segment, a query parameter or a JSON string. */
   private static final Pattern SAFE_KEY = Pattern.compile("[\\w.:/-]+");
@@ -44,7 +44,7 @@ record HttpKeyspace(HttpDriver driver, Request remove) implements Keyspace {
     String problem;
     if (!path.contains(variable) && !request.body().contains(variable)) {
       problem = "does not contain " + variable + ". Add it to the path or the body";
-    } else if (PARENT.matcher(path).find()) {
+    } else if (PARENT_SEGMENT.matcher(path).find()) {
       problem = "has '..' in its path. Remove it";
     } else {
       return;
@@ -61,7 +61,7 @@ record HttpKeyspace(HttpDriver driver, Request remove) implements Keyspace {
    * @throws IllegalArgumentException if a server could resolve the result to a key without it
    */
   static String prefixed(String prefix, String key) {
-    if (!SAFE_KEY.matcher(key).matches() || PARENT.matcher(key).find()) {
+    if (!SAFE_KEY.matcher(key).matches() || PARENT_SEGMENT.matcher(key).find()) {
       throw new IllegalArgumentException(
           "key '%s' is not allowed on an existing cluster; use letters, digits and _ . : / -, without '..'"
               .formatted(key));
@@ -76,11 +76,11 @@ record HttpKeyspace(HttpDriver driver, Request remove) implements Keyspace {
 
   @Override
   public void remove(Map<String, InetSocketAddress> endpoints) throws IOException {
-    NodesInTurn.ask(
+    NodeFailover.tryEach(
         endpoints,
         "could not remove the keys under " + driver.prefix(),
         (unused, node) -> {
-          int status = driver.ask(node, remove, REMOVED_WITHIN).statusCode();
+          int status = driver.sendBlocking(node, remove, REMOVE_TIMEOUT).statusCode();
           if (status / 100 != 2 && status != NOT_FOUND) { // There may have been none.
             throw new IOException(node + " responded with HTTP status " + status);
           }

@@ -3,7 +3,7 @@ package dev.faultline.harness.system.driver;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.blocking.Texts;
+import dev.faultline.harness.system.blocking.StringStoreExecutor;
 import dev.faultline.harness.system.driver.HttpDriver.Request;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.Operation;
@@ -21,14 +21,14 @@ import java.util.concurrent.CompletionStage;
 /**
  * The request that asks an HTTP node whether it is the leader. Redirects are not followed.
  *
- * @param is the value that the leader responds with, in which <code>{node}</code> stands for its
- *     name; empty if the leader responds with 2xx and the others with any other status
+ * @param leaderValue the value that the leader responds with, in which <code>{node}</code> stands
+ *     for its name; empty if the leader responds with 2xx and the others with any other status
  */
-record HttpLeadership(Request request, String is) {
+record HttpLeadership(Request request, String leaderValue) {
 
   /** Sends a request over a new connection. */
   interface Transport {
-    CompletionStage<HttpAnswer> send(InetSocketAddress node, Request request, Duration timeout);
+    CompletionStage<HttpReply> send(InetSocketAddress node, Request request, Duration timeout);
   }
 
   /**
@@ -50,7 +50,7 @@ record HttpLeadership(Request request, String is) {
 
   /** Returns a probe that queries {@code nodes}, and calls {@code onClose} when it is closed. */
   SystemUnderTest.StatusProbe probe(
-      HttpAnswers answers,
+      HttpOutcomeMapper outcomeMapper,
       Map<String, InetSocketAddress> nodes,
       Transport transport,
       Runnable onClose) {
@@ -59,7 +59,7 @@ record HttpLeadership(Request request, String is) {
       public CompletionStage<NodeStatus> status(String node, Duration timeout) {
         return transport
             .send(Objects.requireNonNull(nodes.get(node), node), request, timeout)
-            .thenApply(answer -> NodeStatus.of(node, leads(node, answer, answers)));
+            .thenApply(response -> NodeStatus.of(node, isLeader(node, response, outcomeMapper)));
       }
 
       @Override
@@ -69,12 +69,15 @@ record HttpLeadership(Request request, String is) {
     };
   }
 
-  private boolean leads(String node, HttpAnswer answer, HttpAnswers answers) {
-    if (is.isEmpty() || !answer.isSuccess()) {
-      return answer.isSuccess();
+  private boolean isLeader(String node, HttpReply response, HttpOutcomeMapper outcomeMapper) {
+    if (leaderValue.isEmpty() || !response.isSuccess()) {
+      return response.isSuccess();
     }
-    return switch (answers.at(request.value().orElse("")).outcome(new Operation.Read(""), answer)) {
-      case Outcome.Ok ok -> ok.value().equals(Texts.number(is.replace("{node}", node)));
+    return switch (outcomeMapper
+        .withValuePointer(request.value().orElse(""))
+        .outcome(new Operation.Read(""), response)) {
+      case Outcome.Ok ok ->
+          ok.value().equals(StringStoreExecutor.parseNumber(leaderValue.replace("{node}", node)));
       case Outcome.Fail(OperationError error) ->
           throw new CompletionException(new IOException(error.message()));
       case Outcome.Info(OperationError error) ->

@@ -33,10 +33,10 @@ final class HttpOperation {
   private static final int MAX_REDIRECTS = 5;
 
   private final HttpDriver driver;
-  private final HttpAnswers answers;
+  private final HttpOutcomeMapper outcomeMapper;
   private final Operation operation;
   private final Map<String, String> arguments;
-  private final AtomicBoolean findsValues;
+  private final AtomicBoolean hasReadNumber;
 
   /** Null unless the operation reads a replica. */
   private final @Nullable HttpReplica replica;
@@ -55,25 +55,26 @@ final class HttpOperation {
    * Prepares the first request.
    *
    * @param origin the scheme, host and port of the node
-   * @param findsValues whether any read of the run has returned a number. Until then, a non-numeric
-   *     value may be due to a mistake in the system file, and is not treated as data.
+   * @param hasReadNumber whether any read of the run has returned a number. Until then, a
+   *     non-numeric value may be due to a mistake in the system file, and is not treated as data.
    */
-  HttpOperation(HttpDriver driver, String origin, Operation operation, AtomicBoolean findsValues) {
+  HttpOperation(
+      HttpDriver driver, String origin, Operation operation, AtomicBoolean hasReadNumber) {
     this.driver = driver;
-    this.answers = driver.answers();
+    this.outcomeMapper = driver.outcomeMapper();
     this.operation = operation;
     this.replica = operation instanceof ReadReplica ? driver.replica() : null;
     this.arguments = replica == null ? driver.argumentsOf(operation) : new LinkedHashMap<>();
-    this.findsValues = findsValues;
+    this.hasReadNumber = hasReadNumber;
     this.readsVersion =
-        operation instanceof Operation.CompareAndSet && !answers.version().isEmpty();
+        operation instanceof Operation.CompareAndSet && !outcomeMapper.versionLocation().isEmpty();
     if (replica == null) {
-      String command = readsVersion ? "read" : FileRules.commandOf(operation);
+      String command = readsVersion ? "read" : SystemFileRules.commandOf(operation);
       this.request = Objects.requireNonNull(driver.requests().get(command), command);
     } else {
       this.request = replica.request();
     }
-    this.uri = URI.create(origin + HttpDriver.filledIn(request.path(), arguments));
+    this.uri = URI.create(origin + HttpDriver.substitute(request.path(), arguments));
   }
 
   String method() {
@@ -85,7 +86,7 @@ final class HttpOperation {
   }
 
   String body() {
-    return HttpDriver.filledIn(request.body(), arguments);
+    return HttpDriver.substitute(request.body(), arguments);
   }
 
   /** Returns where the request must be sent next. */
@@ -103,23 +104,25 @@ final class HttpOperation {
   }
 
   /** Returns the outcome, or empty if another request must be sent to the new {@link #uri}. */
-  Optional<Outcome> answered(HttpAnswer answer) {
+  Optional<Outcome> onResponse(HttpReply response) {
     if (replica != null) {
-      return Optional.of(replica.outcome(answer));
+      return Optional.of(replica.outcome(response));
     }
-    Optional<String> location = answer.headers().firstValue("Location");
-    if (!HttpAnswers.isRedirect(answer.statusCode())
+    Optional<String> location = response.headers().firstValue("Location");
+    if (!HttpOutcomeMapper.isRedirect(response.statusCode())
         || location.isEmpty()
         || redirects == MAX_REDIRECTS) {
       if (readsVersion && operation instanceof Operation.CompareAndSet cas) {
-        return versionRead(cas, answer);
+        return onVersionRead(cas, response);
       }
       Outcome outcome =
-          operation instanceof NamedOperation ? customOutcome(answer) : outcome(operation, answer);
+          operation instanceof NamedOperation
+              ? customOutcome(response)
+              : outcome(operation, response);
       return Optional.of(mayHaveApplied ? indeterminateIfFailed(outcome) : outcome);
     }
     mayHaveApplied |=
-        !operation.isReadOnly() && !readsVersion && !answers.failed().contains(answer);
+        !operation.isReadOnly() && !readsVersion && !outcomeMapper.failed().contains(response);
     uri = uri.resolve(location.get());
     redirects++;
     return Optional.empty();
@@ -128,17 +131,18 @@ final class HttpOperation {
   /**
    * Continues with the conditional write if the key has the expected value, and otherwise fails.
    */
-  private Optional<Outcome> versionRead(Operation.CompareAndSet cas, HttpAnswer answer) {
-    Outcome read = outcome(new Operation.Read(cas.key()), answer);
+  private Optional<Outcome> onVersionRead(Operation.CompareAndSet cas, HttpReply response) {
+    Outcome read = outcome(new Operation.Read(cas.key()), response);
     if (read instanceof Outcome.Fail(OperationError error)) {
-      return refusal(error.code(), error.message());
+      return definiteFailure(error.code(), error.message());
     }
     if (!(read instanceof Outcome.Ok ok && ok.value().equals(Json.of(cas.expected())))) {
-      return refusal(OperationError.COMPARE_FAILED, "it held another value");
+      return definiteFailure(OperationError.COMPARE_FAILED, "it held another value");
     }
-    Optional<String> version = answers.versionIn(answer);
+    Optional<String> version = outcomeMapper.versionIn(response);
     if (version.isEmpty()) {
-      return refusal("unreadable", "the response has no version at " + answers.version());
+      return definiteFailure(
+          "unreadable", "the response has no version at " + outcomeMapper.versionLocation());
     }
     request = Objects.requireNonNull(driver.requests().get(cas.f()));
     arguments.put(HttpDriver.VERSION, URLEncoder.encode(version.get(), StandardCharsets.UTF_8));
@@ -147,18 +151,18 @@ final class HttpOperation {
             uri.getScheme()
                 + "://"
                 + uri.getRawAuthority()
-                + HttpDriver.filledIn(request.path(), arguments));
+                + HttpDriver.substitute(request.path(), arguments));
     arguments.put(HttpDriver.VERSION, version.get());
     readsVersion = false;
     return Optional.empty();
   }
 
-  private static Optional<Outcome> refusal(String code, String message) {
+  private static Optional<Outcome> definiteFailure(String code, String message) {
     return Optional.of(new Outcome.Fail(new OperationError(code, message, true)));
   }
 
   /** Returns the exception that ends the operation because the latest request failed. */
-  IOException failed(IOException cause) {
+  IOException wrapFailure(IOException cause) {
     return mayHaveApplied && isUnsent(cause)
         ? new IOException("redirected to " + uri.getAuthority() + ", then " + cause, cause)
         : cause;
@@ -192,8 +196,13 @@ final class HttpOperation {
   }
 
   /** A rule's result carries its request, so that a finding can quote it. */
-  private Outcome customOutcome(HttpAnswer answer) {
-    Outcome outcome = request.value().map(answers::at).orElse(answers).outcome(operation, answer);
+  private Outcome customOutcome(HttpReply response) {
+    Outcome outcome =
+        request
+            .value()
+            .map(outcomeMapper::withValuePointer)
+            .orElse(outcomeMapper)
+            .outcome(operation, response);
     return operation instanceof NamedOperation.Question && outcome instanceof Outcome.Ok ok
         ? new Outcome.Ok(
             ok.value(),
@@ -201,16 +210,16 @@ final class HttpOperation {
         : outcome;
   }
 
-  private Outcome outcome(Operation sent, HttpAnswer answer) {
-    Outcome outcome = answers.outcome(sent, answer);
+  private Outcome outcome(Operation sent, HttpReply response) {
+    Outcome outcome = outcomeMapper.outcome(sent, response);
     if (!sent.isReadOnly() || !(outcome instanceof Outcome.Ok(Json seen, var unused))) {
       return outcome;
     }
     if (seen instanceof Json.Int) {
-      findsValues.set(true);
+      hasReadNumber.set(true);
     }
-    return seen instanceof Json.Text(String text) && !findsValues.get()
-        ? HttpAnswers.unreadable(text)
+    return seen instanceof Json.Text(String text) && !hasReadNumber.get()
+        ? HttpOutcomeMapper.unreadable(text)
         : outcome;
   }
 }

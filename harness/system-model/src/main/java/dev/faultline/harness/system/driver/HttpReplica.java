@@ -39,19 +39,21 @@ record HttpReplica(Request request, String position, String data) {
 
   private static String pointer(YamlNode.Text text) {
     if (!text.value().startsWith("/")) {
-      throw text.wrong("'" + text.value() + "' is not a JSON pointer; start it with a slash");
+      throw text.error("'" + text.value() + "' is not a JSON pointer; start it with a slash");
     }
     return text.value();
   }
 
-  /** Returns the replica in {@code answer}. A redirect fails, since it leads to another replica. */
-  Outcome outcome(HttpAnswer answer) {
-    if (!answer.isSuccess()) {
-      return failure("HTTP " + answer.statusCode());
+  /**
+   * Returns the replica in {@code response}. A redirect fails, since it leads to another replica.
+   */
+  Outcome outcome(HttpReply response) {
+    if (!response.isSuccess()) {
+      return failure("HTTP " + response.statusCode());
     }
     JsonNode body;
     try {
-      body = JSON.readTree(answer.body());
+      body = JSON.readTree(response.body());
     } catch (JacksonException unused) {
       return failure("the response is not JSON");
     }

@@ -172,8 +172,8 @@ final class HttpResponseParser {
     return isPersistent;
   }
 
-  HttpAnswer answer() {
-    return new HttpAnswer(
+  HttpReply response() {
+    return new HttpReply(
         status,
         HttpHeaders.of(headers, (name, value) -> true),
         body.toString(StandardCharsets.UTF_8));

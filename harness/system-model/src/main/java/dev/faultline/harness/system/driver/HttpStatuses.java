@@ -29,7 +29,7 @@ record HttpStatuses(List<Entry> entries) {
     for (YamlNode.Text text : texts) {
       Matcher parts = ENTRY.matcher(text.value());
       if (!parts.matches()) {
-        throw text.wrong(
+        throw text.error(
             "'"
                 + text.value()
                 + "' is not an HTTP status code; use a number such as 503, optionally followed by a text that the body contains");
@@ -42,12 +42,12 @@ record HttpStatuses(List<Entry> entries) {
   }
 
   /** Returns whether an entry matches. A success matches only an entry that has a text. */
-  boolean contains(HttpAnswer answer) {
+  boolean contains(HttpReply response) {
     return entries.stream()
         .anyMatch(entry ->
-            entry.status() == answer.statusCode()
+            entry.status() == response.statusCode()
                 && (entry.text().isEmpty()
-                    ? !answer.isSuccess()
-                    : answer.body().contains(entry.text())));
+                    ? !response.isSuccess()
+                    : response.body().contains(entry.text())));
   }
 }

@@ -27,10 +27,10 @@ import java.util.stream.Collectors;
  */
 final class SqlCheck {
 
-  private static final Pattern DATA =
+  private static final Pattern DML =
       Pattern.compile("(\\( )*(select|with|values|insert|update|delete|merge|replace|upsert) .*");
 
-  private static final Pattern DEFINITION =
+  private static final Pattern DDL =
       Pattern.compile(
           "(create (unlogged )?table|create (unique )?index|create sequence|alter table \\S* add"
               + "|drop (table|index|sequence|view)|truncate|lock table(?=.* mode )) .*");
@@ -62,10 +62,10 @@ final class SqlCheck {
   private final Deque<Frame> frames = new ArrayDeque<>(List.of(new Frame()));
 
   /** Common table expressions. They are renamed too, so that none can stand for a real table. */
-  private final Set<String> expressions = new HashSet<>();
+  private final Set<String> cteNames = new HashSet<>();
 
   /** The positions of tokens that are known to name an object. */
-  private final Set<Integer> objects = new HashSet<>();
+  private final Set<Integer> objectPositions = new HashSet<>();
 
   private SqlCheck(List<SqlToken> tokens, SqlNames names, boolean isDefinition) {
     this.tokens = tokens;
@@ -75,13 +75,13 @@ final class SqlCheck {
 
   /** Returns {@code sql} without comments, and with the server-side names of the run's objects. */
   static String confine(String sql, SqlNames names) {
-    List<SqlToken> tokens = single(sql);
+    List<SqlToken> tokens = tokenizeSingleStatement(sql);
     String outline = tokens.stream().map(t -> t.keyword() + " ").collect(Collectors.joining());
-    boolean isDefinition = DEFINITION.matcher(outline).matches();
+    boolean isDefinition = DDL.matcher(outline).matches();
     SqlCheck check = new SqlCheck(tokens, names, isDefinition);
     if (!SET_TRANSACTION.matcher(outline).matches()) {
       require(
-          isDefinition || DATA.matcher(outline).matches() || VIEW.matcher(outline).matches(),
+          isDefinition || DML.matcher(outline).matches() || VIEW.matcher(outline).matches(),
           "this kind of statement may affect more than the run's tables");
       check.scan();
     }
@@ -90,7 +90,7 @@ final class SqlCheck {
 
   /** Checks that {@code sql} changes nothing. It may read any table. */
   static void requireReadOnly(String sql) {
-    List<SqlToken> tokens = single(sql);
+    List<SqlToken> tokens = tokenizeSingleStatement(sql);
     require(
         !tokens.isEmpty() && tokens.getFirst().is("select", "show"),
         "it must be a SELECT or SHOW statement");
@@ -98,7 +98,7 @@ final class SqlCheck {
       SqlToken token = tokens.get(i);
       require(
           !token.is("into", "insert", "update", "delete", "merge", "nextval", "next")
-              && !SqlWords.FORBIDDEN.contains(token.keyword()),
+              && !SqlVocabulary.FORBIDDEN.contains(token.keyword()),
           "%s may change data",
           token.text());
       if (token.is("(") && tokens.get(i - 1).isName()) {
@@ -107,7 +107,7 @@ final class SqlCheck {
     }
   }
 
-  private static List<SqlToken> single(String sql) {
+  private static List<SqlToken> tokenizeSingleStatement(String sql) {
     List<SqlToken> tokens = SqlToken.split(sql);
     require(
         tokens.stream().noneMatch(token -> token.is(";")),
@@ -117,55 +117,55 @@ final class SqlCheck {
 
   private void scan() {
     for (int i = 0; i < tokens.size(); i++) {
-      if (definesExpression(i)) {
-        expressions.add(at(i).name());
-        objects.add(i);
+      if (definesCte(i)) {
+        cteNames.add(at(i).name());
+        objectPositions.add(i);
       }
     }
     for (int i = 0; i < tokens.size(); i++) {
       SqlToken token = at(i);
       Frame frame = frames.element();
       require(
-          i == 0 || !SqlWords.FORBIDDEN.contains(token.keyword()),
+          i == 0 || !SqlVocabulary.FORBIDDEN.contains(token.keyword()),
           "%s is not allowed inside a statement; quote it if it is a column",
           token.text());
       if (token.is("(", "[")) {
-        open(i, frame);
+        openFrame(i, frame);
       } else if (token.is(")", "]")) {
         require(frames.size() > 1, "its parentheses are unbalanced");
         frames.pop();
       } else if (frame.expectsObject && !token.is("select", "with", "values")) {
-        object(i, frame);
+        visitObjectName(i, frame);
       } else if (token.is(".")) {
-        qualifiedColumn(i);
+        checkQualifiedColumn(i);
       } else if (!at(i - 1).is(".")) {
         frame.expectsObject = false;
-        keyword(i, frame);
+        visitKeyword(i, frame);
       }
     }
     if (at(0).is("create") && (at(1).is("table") || at(2).is("table"))) {
-      tableOptions();
+      checkTableOptions();
     }
   }
 
   /** Matches {@code name [(columns)] AS [[NOT] MATERIALIZED] (} in a {@code WITH} clause. */
-  private boolean definesExpression(int i) {
+  private boolean definesCte(int i) {
     if (isDefinition || !at(i).isName() || !at(i - 1).is("with", "recursive", ",")) {
       return false;
     }
-    int next = at(i + 1).is("(") ? closing(i + 1) + 1 : i + 1;
+    int next = at(i + 1).is("(") ? closingParenthesis(i + 1) + 1 : i + 1;
     return at(next).is("as") && at(next + 1).is("(", "not", "materialized");
   }
 
-  private void open(int i, Frame outer) {
+  private void openFrame(int i, Frame outer) {
     SqlToken before = at(i - 1);
-    if (at(i).is("(") && before.isName() && !objects.contains(i - 1)) {
-      if (SqlWords.SEQUENCE_FUNCTIONS.contains(before.keyword()) && !at(i - 2).is(".")) {
+    if (at(i).is("(") && before.isName() && !objectPositions.contains(i - 1)) {
+      if (SqlVocabulary.SEQUENCE_FUNCTIONS.contains(before.keyword()) && !at(i - 2).is(".")) {
         require(
             at(i + 2).is(")", ",") && names.contains(at(i + 1).name()),
             "the argument of %s must be a sequence that 'prepare' creates",
             before.text());
-        objects.add(i + 1);
+        objectPositions.add(i + 1);
       } else if (!namesColumnList(i - 1, outer)) {
         requireBuiltIn(before, at(i - 2).is("."));
       }
@@ -173,7 +173,7 @@ final class SqlCheck {
     Frame inner = new Frame();
     inner.expectsObject = outer.expectsObject;
     inner.inTableList = outer.expectsObject;
-    inner.fromIsArgument = SqlWords.FUNCTIONS_WITH_FROM.contains(before.keyword());
+    inner.fromIsArgument = SqlVocabulary.FUNCTIONS_WITH_FROM.contains(before.keyword());
     outer.expectsObject = false;
     frames.push(inner);
   }
@@ -188,18 +188,18 @@ final class SqlCheck {
     }
     int source = at(i - 1).is("as") ? i - 2 : i - 1;
     return (frame.inTableList && at(source).is(")", "ordinality"))
-        || (at(i - 1).is("as") && objects.contains(source) && at(source - 1).is("into"));
+        || (at(i - 1).is("as") && objectPositions.contains(source) && at(source - 1).is("into"));
   }
 
   private static void requireBuiltIn(SqlToken function, boolean isQualified) {
     require(
-        !isQualified && SqlWords.isCallable(function.keyword()),
+        !isQualified && SqlVocabulary.isCallable(function.keyword()),
         "%s() is not a built-in function that is known to be harmless",
         function.text());
   }
 
   /** Handles a token at a position where a table, an index or a sequence is expected. */
-  private void object(int i, Frame frame) {
+  private void visitObjectName(int i, Frame frame) {
     SqlToken token = at(i);
     if (token.is("if", "not", "exists", "only", "lateral", "table")) {
       return;
@@ -212,13 +212,15 @@ final class SqlCheck {
         at(i + 2).text());
     boolean isSource =
         at(i - 1).is("from", "join", ",", "lateral", "using") && !at(i - 2).is("delete");
-    if (token.isName() && (names.contains(token.name()) || expressions.contains(token.name()))) {
-      objects.add(i);
+    if (token.isName() && (names.contains(token.name()) || cteNames.contains(token.name()))) {
+      objectPositions.add(i);
     } else if (token.is("on") && at(i - 1).is("index")) {
       frame.expectsObject = true; // An index without a name.
     } else {
       boolean isBuiltIn =
-          at(i + 1).is("(") ? SqlWords.TABLE_FUNCTIONS.contains(token.keyword()) : token.is("dual");
+          at(i + 1).is("(")
+              ? SqlVocabulary.TABLE_FUNCTIONS.contains(token.keyword())
+              : token.is("dual");
       require(
           isBuiltIn && isSource && !isDefinition,
           "%s does not belong to the run; list each table under 'tables', and create it in 'prepare'",
@@ -227,7 +229,7 @@ final class SqlCheck {
   }
 
   /** Outside table positions, the only qualified names allowed are {@code table.column}. */
-  private void qualifiedColumn(int dot) {
+  private void checkQualifiedColumn(int dot) {
     SqlToken qualifier = at(dot - 1);
     if (!qualifier.isName() && at(dot + 1).kind() == Kind.NUMBER) {
       return; // A fraction such as .5
@@ -244,13 +246,13 @@ final class SqlCheck {
         "%s.%s is a qualified name; use the name without a schema or database",
         qualifier.text(),
         at(dot + 1).text());
-    if (names.contains(qualifier.name()) || expressions.contains(qualifier.name())) {
-      objects.add(dot - 1);
+    if (names.contains(qualifier.name()) || cteNames.contains(qualifier.name())) {
+      objectPositions.add(dot - 1);
     }
   }
 
   /** Tracks where the grammar expects the name of a table, an index or a sequence. */
-  private void keyword(int i, Frame frame) {
+  private void visitKeyword(int i, Frame frame) {
     SqlToken previous = at(i - 1);
     SqlToken next = at(i + 1);
     switch (at(i).keyword()) {
@@ -318,16 +320,16 @@ final class SqlCheck {
   }
 
   /** Some table options link a table to other tables, other servers or files. */
-  private void tableOptions() {
+  private void checkTableOptions() {
     int i = 0;
-    while (i < tokens.size() && !objects.contains(i)) {
+    while (i < tokens.size() && !objectPositions.contains(i)) {
       i++;
     }
     require(at(i + 1).is("("), "CREATE TABLE must list its columns");
-    for (i = closing(i + 1) + 1; i < tokens.size(); i++) {
+    for (i = closingParenthesis(i + 1) + 1; i < tokens.size(); i++) {
       SqlToken previous = at(i - 1).is("=") ? at(i - 2) : at(i - 1);
       require(
-          SqlWords.TABLE_OPTIONS.contains(at(i).keyword())
+          SqlVocabulary.TABLE_OPTIONS.contains(at(i).keyword())
               || at(i).kind() == Kind.NUMBER
               || previous.is("charset", "set", "collate"),
           "the table option %s may affect more than this table",
@@ -340,26 +342,26 @@ final class SqlCheck {
     for (int i = 0; i < tokens.size(); i++) {
       SqlToken token = at(i);
       // A column named like a table is renamed too, in every statement alike.
-      boolean isOwn =
-          objects.contains(i)
+      boolean belongsToRun =
+          objectPositions.contains(i)
               || (token.isName()
                   && names.contains(token.name())
-                  && !SqlWords.isBuiltIn(token.name()));
+                  && !SqlVocabulary.isBuiltIn(token.name()));
       sql.append(token.space());
-      if (!isOwn) {
+      if (!belongsToRun) {
         sql.append(token.text());
       } else if (token.kind() == Kind.STRING) {
-        sql.append('\'').append(names.onServer(token.name())).append('\'');
+        sql.append('\'').append(names.serverName(token.name())).append('\'');
       } else {
         // A quoted name needs no blanks around it, but its replacement does.
         String blank = token.kind() == Kind.QUOTED_NAME ? " " : "";
-        sql.append(blank).append(names.onServer(token.name())).append(blank);
+        sql.append(blank).append(names.serverName(token.name())).append(blank);
       }
     }
     return sql.toString();
   }
 
-  private int closing(int opening) {
+  private int closingParenthesis(int opening) {
     int i = opening;
     for (int depth = 1; depth > 0 && i < tokens.size(); ) {
       i++;

@@ -11,7 +11,7 @@ import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.blocking.BlockingClients;
-import dev.faultline.harness.system.blocking.Texts;
+import dev.faultline.harness.system.blocking.StringStoreExecutor;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
@@ -59,9 +59,9 @@ import org.jspecify.annotations.Nullable;
  * @param prepare the statements that create the tables; they may run more than once
  * @param statements the statements for {@code read}, {@code write}, {@code cas}, {@code append},
  *     {@code delete} and {@code scan}, by name
- * @param own the statements of the system's custom operations and rules
- * @param rolledBack the SQLSTATE prefixes that mean a COMMIT had no effect
- * @param leads a query for whether a node accepts writes; null if there is none
+ * @param customStatements the statements of the system's custom operations and rules
+ * @param rollbackStates the SQLSTATE prefixes that mean a COMMIT had no effect
+ * @param isLeader a query for whether a node accepts writes; null if there is none
  * @param tables all tables that the statements create and use; empty if they are not declared
  * @param replica the queries for comparing replicas; null if there are none
  */
@@ -71,9 +71,9 @@ public record SqlDriver(
     @Nullable Integer isolation,
     List<String> prepare,
     Map<String, Statement> statements,
-    Map<String, List<Statement>> own,
-    List<String> rolledBack,
-    @Nullable String leads,
+    Map<String, List<Statement>> customStatements,
+    List<String> rollbackStates,
+    @Nullable String isLeader,
     List<String> tables,
     @Nullable SqlReplica replica)
     implements SystemDriver {
@@ -85,11 +85,11 @@ public record SqlDriver(
    * The system file's names for the isolation levels of {@link Connection}. The constant for index
    * i is 2 to the power of i.
    */
-  private static final List<String> LEVELS =
+  private static final List<String> ISOLATION_LEVELS =
       List.of("read uncommitted", "read committed", "repeatable read", "serializable");
 
   /** SQLSTATE class 40 is a transaction rollback, and class 23 a constraint violation. */
-  private static final List<String> STANDARD_ROLLED_BACK = List.of("40", "23");
+  private static final List<String> DEFAULT_ROLLBACK_STATES = List.of("40", "23");
 
   /**
    * The SQLSTATE for "statement completion unknown". Despite its class 40, it does not imply a
@@ -118,7 +118,7 @@ public record SqlDriver(
   record Statement(String sql, List<String> parameters) {
 
     static Statement of(YamlNode.Text rawText, List<String> names) {
-      FileRules.refuseMistyped(rawText, VARIABLE, names);
+      SystemFileRules.rejectMistypedVariables(rawText, VARIABLE, names);
       return of(rawText.value(), names);
     }
 
@@ -140,8 +140,8 @@ public record SqlDriver(
       return CHANGES_ROWS.matcher(sql).lookingAt();
     }
 
-    private PreparedStatement on(Connection database, String key, String value, String expected)
-        throws SQLException {
+    private PreparedStatement bindKeyValue(
+        Connection database, String key, String value, String expected) throws SQLException {
       PreparedStatement statement = database.prepareStatement(sql);
       for (int i = 0; i < parameters.size(); i++) {
         statement.setString(
@@ -159,12 +159,12 @@ public record SqlDriver(
      * Prepares this statement, binding numeric arguments as numbers because databases do not accept
      * strings in their place.
      */
-    private PreparedStatement with(Connection database, Map<String, String> arguments)
+    private PreparedStatement bindArguments(Connection database, Map<String, String> arguments)
         throws SQLException {
       PreparedStatement statement = database.prepareStatement(sql);
       for (int i = 0; i < parameters.size(); i++) {
         String value = Objects.requireNonNull(arguments.get(parameters.get(i)));
-        if (NamedOperation.plain(value) instanceof Json.Int(long number)) {
+        if (NamedOperation.toJsonScalar(value) instanceof Json.Int(long number)) {
           statement.setLong(i + 1, number);
         } else {
           statement.setString(i + 1, value);
@@ -180,7 +180,7 @@ public record SqlDriver(
    * @param rules the file's custom operations and rules
    * @param loader the class loader in which to look for JDBC drivers
    */
-  public static SqlDriver read(YamlNode jdbc, FileRules rules, ClassLoader loader) {
+  public static SqlDriver read(YamlNode jdbc, SystemFileRules rules, ClassLoader loader) {
     List<String> known =
         new ArrayList<>(List.of("url", "isolation", "prepare", "rolled-back", "leads", "tables"));
     known.addAll(FUNCTIONS);
@@ -194,30 +194,31 @@ public record SqlDriver(
           .ifPresent(text ->
               statements.put(f, Statement.of(text, f.equals("scan") ? BOUNDS : PARAMETERS)));
     }
-    Map<String, List<Statement>> own = statementsOf(rules.commands());
-    if (rules.isNone() && !(statements.containsKey("read") && statements.containsKey("write"))) {
-      throw keys.wrong(
+    Map<String, List<Statement>> customStatements = statementsOf(rules.commands());
+    if (rules.isEmpty() && !(statements.containsKey("read") && statements.containsKey("write"))) {
+      throw keys.error(
           "'read' and 'write' are required, for example  read: select v from kv where k = :key");
     }
     if (statements.containsKey("delete") != statements.containsKey("scan")) {
-      throw keys.wrong("'delete' and 'scan' must be given together");
+      throw keys.error("'delete' and 'scan' must be given together");
     }
-    List<String> rolledBack = keys.list("rolled-back").stream().map(YamlNode.Text::value).toList();
+    List<String> rollbackStates =
+        keys.list("rolled-back").stream().map(YamlNode.Text::value).toList();
     return new SqlDriver(
         driver(url, loader),
         url.value(),
         isolation(keys),
         keys.list("prepare").stream().map(YamlNode.Text::value).toList(),
         statements,
-        own,
-        rolledBack.isEmpty() ? STANDARD_ROLLED_BACK : rolledBack,
+        customStatements,
+        rollbackStates.isEmpty() ? DEFAULT_ROLLBACK_STATES : rollbackStates,
         keys.text("leads").map(YamlNode.Text::value).orElse(null),
         keys.list("tables").stream().map(YamlNode.Text::value).toList(),
         SqlReplica.read(keys, url));
   }
 
   private static Map<String, List<Statement>> statementsOf(
-      Map<String, FileRules.Command> commands) {
+      Map<String, SystemFileRules.Command> commands) {
     Map<String, List<Statement>> statements = new LinkedHashMap<>();
     commands.forEach((name, command) ->
         statements.put(
@@ -232,7 +233,7 @@ public record SqlDriver(
    * Returns a driver for the same database that executes only {@code queries}, and creates no
    * tables.
    */
-  SqlDriver withOnly(Map<String, FileRules.Command> queries) {
+  SqlDriver forQueries(Map<String, SystemFileRules.Command> queries) {
     return new SqlDriver(
         driver,
         url,
@@ -240,8 +241,8 @@ public record SqlDriver(
         List.of(),
         Map.of(),
         statementsOf(queries),
-        rolledBack,
-        leads,
+        rollbackStates,
+        isLeader,
         List.of(),
         null);
   }
@@ -252,8 +253,8 @@ public record SqlDriver(
       return null;
     }
     YamlNode.Text level =
-        new YamlNode.Text(rawText.get().where(), rawText.get().value().replace('-', ' '));
-    return 1 << LEVELS.indexOf(level.choice(LEVELS, word -> word));
+        new YamlNode.Text(rawText.get().location(), rawText.get().value().replace('-', ' '));
+    return 1 << ISOLATION_LEVELS.indexOf(level.choice(ISOLATION_LEVELS, word -> word));
   }
 
   private static Driver driver(YamlNode.Text url, ClassLoader loader) {
@@ -266,7 +267,7 @@ public record SqlDriver(
         // This driver does not support the URL.
       }
     }
-    throw url.wrong(
+    throw url.error(
         "no JDBC driver accepts the URL '"
             + url.value()
             + "'; pass the driver's jar with --plugin, or list it under 'libraries' as GROUP:ARTIFACT:VERSION");
@@ -279,11 +280,11 @@ public record SqlDriver(
 
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-    return clients(endpoints, timeout, unused -> {}, new Preparation());
+    return clients(endpoints, timeout, unused -> {}, new TableSetup());
   }
 
   /** Runs the {@code prepare} statements once, through the first node that accepts them. */
-  static final class Preparation {
+  static final class TableSetup {
 
     /** The SQLSTATE of a missing table in PostgreSQL, and in ODBC and MySQL. */
     private static final List<String> UNDEFINED_TABLE = List.of("42P01", "42S02");
@@ -331,47 +332,47 @@ public record SqlDriver(
       Map<String, InetSocketAddress> endpoints,
       Duration timeout,
       ConnectionSetup setup,
-      Preparation preparation) {
-    Set<Class<? extends Operation>> known = new LinkedHashSet<>();
-    if (!own.isEmpty()) {
-      known.addAll(FileRules.OPERATIONS);
+      TableSetup tableSetup) {
+    Set<Class<? extends Operation>> supported = new LinkedHashSet<>();
+    if (!customStatements.isEmpty()) {
+      supported.addAll(SystemFileRules.OPERATIONS);
     }
     if (statements.containsKey("read") && statements.containsKey("write")) {
-      known.addAll(Texts.OPERATIONS);
+      supported.addAll(StringStoreExecutor.OPERATIONS);
       if (statements.containsKey("delete") && statements.containsKey("scan")) {
-        known.add(RangeTransaction.class);
+        supported.add(RangeTransaction.class);
       }
     }
     if (replica != null) {
-      known.add(ReadReplica.class);
+      supported.add(ReadReplica.class);
     }
     if (!statements.containsKey("cas")) {
-      known.remove(Operation.CompareAndSet.class);
+      supported.remove(Operation.CompareAndSet.class);
     }
     return new BlockingClients<>(
-        this, new Transactions(endpoints, setup, preparation), known, endpoints, timeout);
+        this, new Transactions(endpoints, setup, tableSetup), supported, endpoints, timeout);
   }
 
   @Override
   public boolean reportsStatus() {
-    return leads != null;
+    return isLeader != null;
   }
 
   @Override
   public SystemUnderTest.StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
-    return new Leaders(this, endpoints, node -> leads(node, endpoints));
+    return new Leaders(this, endpoints, node -> isLeader(node, endpoints));
   }
 
-  private boolean leads(InetSocketAddress node, Map<String, InetSocketAddress> all)
+  private boolean isLeader(InetSocketAddress node, Map<String, InetSocketAddress> all)
       throws SQLException {
     try (Connection database = connect(node, all)) {
-      return leads(database);
+      return isLeader(database);
     }
   }
 
-  private boolean leads(Connection database) throws SQLException {
+  private boolean isLeader(Connection database) throws SQLException {
     try (java.sql.Statement statement = database.createStatement();
-        ResultSet rows = statement.executeQuery(Objects.requireNonNull(leads))) {
+        ResultSet rows = statement.executeQuery(Objects.requireNonNull(isLeader))) {
       return rows.next() && rows.getBoolean(1);
     }
   }
@@ -387,29 +388,29 @@ public record SqlDriver(
 
   Connection connect(InetSocketAddress node, Map<String, InetSocketAddress> all)
       throws SQLException {
-    String place =
+    String nodeUrl =
         url.replace("{client}", NodeAddresses.text(node))
             .replace(
                 "{clients}",
                 all.values().stream().map(NodeAddresses::text).collect(Collectors.joining(",")));
-    Connection database = driver.connect(place, new Properties());
+    Connection database = driver.connect(nodeUrl, new Properties());
     if (database == null) {
-      throw new SQLException("the JDBC driver does not accept the URL " + place);
+      throw new SQLException("the JDBC driver does not accept the URL " + nodeUrl);
     }
     return database;
   }
 
   /** Executes each operation as a transaction. */
-  private final class Transactions implements BlockingClients.Library<Connection> {
+  private final class Transactions implements BlockingClients.Adapter<Connection> {
     private final Map<String, InetSocketAddress> nodes;
     private final ConnectionSetup setup;
-    private final Preparation preparation;
+    private final TableSetup tableSetup;
 
     Transactions(
-        Map<String, InetSocketAddress> nodes, ConnectionSetup setup, Preparation preparation) {
+        Map<String, InetSocketAddress> nodes, ConnectionSetup setup, TableSetup tableSetup) {
       this.nodes = nodes;
       this.setup = setup;
-      this.preparation = preparation;
+      this.tableSetup = tableSetup;
     }
 
     @Override
@@ -423,7 +424,7 @@ public record SqlDriver(
         }
         return database;
       } catch (SQLException e) {
-        BlockingClients.Library.close(database);
+        BlockingClients.Adapter.close(database);
         throw e;
       }
     }
@@ -434,11 +435,11 @@ public record SqlDriver(
       if (operation instanceof ReadReplica && replica != null) {
         return replica.readFrom(database);
       }
-      preparation.run(database, prepare);
+      tableSetup.run(database, prepare);
       try {
         return transact(database, operation, gate);
       } catch (SQLException e) {
-        preparation.repeatAfter(e, prepare);
+        tableSetup.repeatAfter(e, prepare);
         throw e;
       }
     }
@@ -468,7 +469,7 @@ public record SqlDriver(
     private boolean canRollBack(Connection database, Operation operation) throws SQLException {
       Collection<Statement> used =
           operation instanceof NamedOperation named
-              ? own.getOrDefault(named.name(), List.of())
+              ? customStatements.getOrDefault(named.name(), List.of())
               : statements.values();
       return used.stream().noneMatch(Statement::mayCommit)
           && database.getMetaData().supportsTransactions();
@@ -488,25 +489,26 @@ public record SqlDriver(
         throws SQLException {
       if (operation instanceof NamedOperation.Question question
           && !question.role().isEmpty()
-          && leads != null
+          && isLeader != null
           && nodes.size() > 1
-          && !leads(database)) { // A standby may lag behind what was acknowledged.
+          && !isLeader(database)) { // A standby may lag behind what was acknowledged.
         return new Outcome.Fail(new OperationError("not-leader", "the node is a standby", true));
       }
-      Json answer = Json.NULL;
+      Json result = Json.NULL;
       String query = "";
       boolean canUndo = true;
-      for (Statement each : Objects.requireNonNull(own.get(operation.name()), operation.name())) {
-        try (PreparedStatement statement = each.with(database, operation.arguments())) {
+      for (Statement each :
+          Objects.requireNonNull(customStatements.get(operation.name()), operation.name())) {
+        try (PreparedStatement statement = each.bindArguments(database, operation.arguments())) {
           if (statement.execute()) {
             ResultSet rows = statement.getResultSet();
-            answer =
-                operation instanceof NamedOperation.Question question && question.wantsList()
+            result =
+                operation instanceof NamedOperation.Question question && question.expectsList()
                     ? firstColumn(rows)
-                    : first(rows);
+                    : firstValue(rows);
             query = each.sql();
           } else if (statement.getUpdateCount() == 0 && each.countsRows()) {
-            return BlockingClients.ended(
+            return BlockingClients.errorOutcome(
                 operation,
                 new OperationError(
                     "no-row", "the statement changed no rows: " + each.sql(), canUndo));
@@ -515,35 +517,36 @@ public record SqlDriver(
         }
       }
       return operation.isReadOnly()
-          ? new Outcome.Ok(answer, RulesChecker.meta(query, ""))
+          ? new Outcome.Ok(result, RulesChecker.meta(query, ""))
           : new Outcome.Ok(operation.value(), null);
     }
 
-    private static Json first(ResultSet rows) throws SQLException {
+    private static Json firstValue(ResultSet rows) throws SQLException {
       String text = rows.next() ? rows.getString(1) : null;
-      return text == null ? Json.NULL : NamedOperation.plain(text);
+      return text == null ? Json.NULL : NamedOperation.toJsonScalar(text);
     }
 
     private static Json firstColumn(ResultSet rows) throws SQLException {
       List<Json> values = new ArrayList<>();
       while (rows.next()) {
-        values.add(Texts.number(rows.getString(1)));
+        values.add(StringStoreExecutor.parseNumber(rows.getString(1)));
       }
       return new Json.Array(values);
     }
 
     @Override
-    public OperationError error(Exception error, boolean passed) {
+    public OperationError error(Exception error, boolean gatePassed) {
       String state = error instanceof SQLException sql ? sql.getSQLState() : null;
       String code = Objects.requireNonNullElse(state, "sql");
-      boolean undone =
-          !code.equals(COMPLETION_UNKNOWN) && rolledBack.stream().anyMatch(code::startsWith);
+      boolean wasRolledBack =
+          !code.equals(COMPLETION_UNKNOWN) && rollbackStates.stream().anyMatch(code::startsWith);
       String rawText = Objects.requireNonNullElse(error.getMessage(), error.toString());
-      return new OperationError(code, rawText.lines().findFirst().orElse(""), !passed || undone);
+      return new OperationError(
+          code, rawText.lines().findFirst().orElse(""), !gatePassed || wasRolledBack);
     }
 
     @Override
-    public boolean clear(Connection database) {
+    public boolean reset(Connection database) {
       try {
         database.rollback();
         return true;
@@ -553,7 +556,7 @@ public record SqlDriver(
     }
 
     @Override
-    public void drop(Connection database) {
+    public void disconnect(Connection database) {
       try {
         database.abort(Runnable::run);
       } catch (SQLException unused) {
@@ -563,7 +566,7 @@ public record SqlDriver(
   }
 
   /** Key-value access to the database's rows, within one transaction. */
-  private final class Rows extends Texts<SQLException> {
+  private final class Rows extends StringStoreExecutor<SQLException> {
     private final Connection database;
 
     Rows(Connection database) {
@@ -575,7 +578,7 @@ public record SqlDriver(
       for (RangeTransaction.Step step : transaction.steps()) {
         results.add(
             switch (step) {
-              case RangeTransaction.Item item -> answer(item.operation());
+              case RangeTransaction.Item item -> performStep(item.operation());
               case RangeTransaction.Delete delete -> delete(delete);
               case RangeTransaction.Scan scan -> scan(scan);
             });
@@ -588,7 +591,8 @@ public record SqlDriver(
      * would not be the write that the history records. A missing row is therefore inserted first.
      */
     private Json delete(RangeTransaction.Delete delete) throws SQLException {
-      try (PreparedStatement statement = statement("delete").on(database, delete.key(), "", "")) {
+      try (PreparedStatement statement =
+          statement("delete").bindKeyValue(database, delete.key(), "", "")) {
         if (statement.execute() || statement.getUpdateCount() <= 0) {
           write(delete.key(), "0");
           statement.execute();
@@ -601,18 +605,18 @@ public record SqlDriver(
       List<Json> found = new ArrayList<>();
       try (PreparedStatement statement =
               statement("scan")
-                  .with(database, ImmutableMap.of("from", scan.from(), "to", scan.to()));
+                  .bindArguments(database, ImmutableMap.of("from", scan.from(), "to", scan.to()));
           ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
-          found.add(Json.array(Json.of(rows.getString(1)), number(rows.getString(2))));
+          found.add(Json.array(Json.of(rows.getString(1)), parseNumber(rows.getString(2))));
         }
       }
-      return scan.returning(new Json.Array(found));
+      return scan.completionJson(new Json.Array(found));
     }
 
     @Override
     protected @Nullable String read(String key) throws SQLException {
-      try (PreparedStatement statement = statement("read").on(database, key, "", "");
+      try (PreparedStatement statement = statement("read").bindKeyValue(database, key, "", "");
           ResultSet rows = statement.executeQuery()) {
         return rows.next() ? rows.getString(1) : null;
       }
@@ -620,13 +624,13 @@ public record SqlDriver(
 
     @Override
     protected void write(String key, String text) throws SQLException {
-      change("write", key, text);
+      executeWrite("write", key, text);
     }
 
     @Override
     protected void append(String key, long element) throws SQLException {
       if (statements.containsKey("append")) {
-        change("append", key, "" + element);
+        executeWrite("append", key, "" + element);
       } else {
         super.append(key, element);
       }
@@ -636,18 +640,19 @@ public record SqlDriver(
      * Executes a write statement, and throws if it changed no rows. Procedure calls are exempt,
      * since they need not report a row count.
      */
-    private void change(String f, String key, String value) throws SQLException {
-      try (PreparedStatement statement = statement(f).on(database, key, value, "")) {
-        boolean answered = statement.execute();
-        if (!answered && statement.getUpdateCount() == 0 && statement(f).countsRows()) {
+    private void executeWrite(String f, String key, String value) throws SQLException {
+      try (PreparedStatement statement = statement(f).bindKeyValue(database, key, value, "")) {
+        boolean hasResultSet = statement.execute();
+        if (!hasResultSet && statement.getUpdateCount() == 0 && statement(f).countsRows()) {
           throw new SQLException("'" + f + "' changed no rows for key " + key);
         }
       }
     }
 
     @Override
-    protected boolean swap(String key, String expected, String value) throws SQLException {
-      try (PreparedStatement statement = statement("cas").on(database, key, value, expected)) {
+    protected boolean compareAndSet(String key, String expected, String value) throws SQLException {
+      try (PreparedStatement statement =
+          statement("cas").bindKeyValue(database, key, value, expected)) {
         if (!statement.execute()) {
           return statement.getUpdateCount() > 0;
         }
@@ -663,12 +668,12 @@ public record SqlDriver(
      * count.
      */
     private static boolean reportsChange(ResultSet row, List<String> sent) throws SQLException {
-      Object answer = row.getObject(1);
-      if (answer == null || answer instanceof Boolean) {
-        return Boolean.TRUE.equals(answer);
+      Object result = row.getObject(1);
+      if (result == null || result instanceof Boolean) {
+        return Boolean.TRUE.equals(result);
       }
       String text = row.getString(1);
-      boolean isCount = answer instanceof Number && (text.equals("0") || text.equals("1"));
+      boolean isCount = result instanceof Number && (text.equals("0") || text.equals("1"));
       if (isCount == sent.contains(text)) {
         throw new SQLException(
             "'cas' returned "

@@ -2,7 +2,7 @@ package dev.faultline.harness.system.driver;
 
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.system.Keyspace;
-import dev.faultline.harness.system.NodesInTurn;
+import dev.faultline.harness.system.NodeFailover;
 import dev.faultline.harness.system.driver.SqlDriver.Statement;
 import dev.faultline.workloads.client.ClientFactory;
 import java.io.IOException;
@@ -22,10 +22,10 @@ import java.util.regex.Pattern;
  * SqlSchema} puts those names in a schema of their own where the server allows it.
  *
  * @param driver has the rewritten statements
- * @param preparation shared by all clients of the run, so that none drops a table that is in use
+ * @param tableSetup shared by all clients of the run, so that none drops a table that is in use
  */
 record SqlKeyspace(
-    SqlDriver driver, SqlNames names, SqlSchema schema, SqlDriver.Preparation preparation)
+    SqlDriver driver, SqlNames names, SqlSchema schema, SqlDriver.TableSetup tableSetup)
     implements Keyspace {
 
   /** With these URL parameters, H2 and MariaDB run SQL on every new connection. */
@@ -52,11 +52,11 @@ record SqlKeyspace(
         original.prepare().stream().map(sql -> confine("jdbc.prepare", sql, names)).toList();
     Map<String, Statement> statements = new LinkedHashMap<>(original.statements());
     statements.replaceAll((key, statement) -> confine("jdbc." + key, statement, names));
-    Map<String, List<Statement>> custom = new LinkedHashMap<>(original.own());
+    Map<String, List<Statement>> custom = new LinkedHashMap<>(original.customStatements());
     custom.replaceAll((name, list) ->
         list.stream().map(one -> confine("operation or rule '" + name + "'", one, names)).toList());
-    if (original.leads() != null) {
-      check("jdbc.leads", original.leads(), SqlCheck::requireReadOnly);
+    if (original.isLeader() != null) {
+      check("jdbc.leads", original.isLeader(), SqlCheck::requireReadOnly);
     }
     return new SqlKeyspace(
         new SqlDriver(
@@ -66,50 +66,51 @@ record SqlKeyspace(
             prepare,
             statements,
             custom,
-            original.rolledBack(),
-            original.leads(),
+            original.rollbackStates(),
+            original.isLeader(),
             original.tables(),
             null),
         names,
         new SqlSchema(names.schema()),
-        new SqlDriver.Preparation());
+        new SqlDriver.TableSetup());
   }
 
-  private static Statement confine(String where, Statement statement, SqlNames names) {
-    return new Statement(confine(where, statement.sql(), names), statement.parameters());
+  private static Statement confine(String location, Statement statement, SqlNames names) {
+    return new Statement(confine(location, statement.sql(), names), statement.parameters());
   }
 
-  private static String confine(String where, String sql, SqlNames names) {
+  private static String confine(String location, String sql, SqlNames names) {
     try {
       return SqlCheck.confine(sql, names);
     } catch (IllegalArgumentException e) {
-      throw refusal(where, sql, e);
+      throw rejectionError(location, sql, e);
     }
   }
 
-  private static void check(String where, String sql, Consumer<String> check) {
+  private static void check(String location, String sql, Consumer<String> check) {
     try {
       check.accept(sql);
     } catch (IllegalArgumentException e) {
-      throw refusal(where, sql, e);
+      throw rejectionError(location, sql, e);
     }
   }
 
-  private static UserError refusal(String where, String sql, IllegalArgumentException reason) {
+  private static UserError rejectionError(
+      String location, String sql, IllegalArgumentException reason) {
     return new UserError(
-        where,
+        location,
         "cannot run \"%s\" on an existing cluster: %s. Nothing was changed. See docs/how-to/sql.md for the statements that are allowed."
             .formatted(sql.strip().replaceAll("\\s+", " "), reason.getMessage()));
   }
 
   @Override
   public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-    return driver.clients(endpoints, timeout, schema::enter, preparation);
+    return driver.clients(endpoints, timeout, schema::enter, tableSetup);
   }
 
   @Override
   public void remove(Map<String, InetSocketAddress> endpoints) throws IOException {
-    NodesInTurn.ask(
+    NodeFailover.tryEach(
         endpoints,
         "could not drop the schema " + names.schema() + " or the tables with that prefix",
         (unused, node) -> { // On a standby this fails, and the next node is tried.

@@ -22,7 +22,7 @@ final class SqlNames {
   }
 
   /** With the schema's name in front, this stays below PostgreSQL's limit of 63 bytes. */
-  private static final int MAX_KEPT_CHARACTERS = 30;
+  private static final int MAX_UNHASHED_LENGTH = 30;
 
   private final String schema;
   private final Map<String, Kind> kinds = new LinkedHashMap<>();
@@ -64,8 +64,8 @@ final class SqlNames {
   }
 
   /** Returns the server-side name for {@code name}. It never needs quotes. */
-  String onServer(String name) {
-    boolean plain = name.length() <= MAX_KEPT_CHARACTERS && name.matches("\\w+");
+  String serverName(String name) {
+    boolean plain = name.length() <= MAX_UNHASHED_LENGTH && name.matches("\\w+");
     return schema + "_" + (plain ? name : "x" + Integer.toHexString(name.hashCode()));
   }
 
@@ -79,15 +79,15 @@ final class SqlNames {
     for (Kind kind : List.of(Kind.VIEW, Kind.TABLE, Kind.SEQUENCE)) {
       kinds.keySet().stream()
           .filter(name -> kinds.get(name) == kind)
-          .map(this::onServer)
-          .sorted((a, b) -> Integer.compare(creation(created, b), creation(created, a)))
+          .map(this::serverName)
+          .sorted((a, b) -> Integer.compare(createPosition(created, b), createPosition(created, a)))
           .forEach(name -> drops.add("DROP " + kind + " IF EXISTS " + name));
     }
     return drops;
   }
 
   /** Returns the position of the {@code CREATE} statement for {@code name} in {@code sql}. */
-  private static int creation(String sql, String name) {
+  private static int createPosition(String sql, String name) {
     return sql.split("(?i)\\bcreate[a-z\\s]+" + name + "\\b", 2)[0].length();
   }
 }

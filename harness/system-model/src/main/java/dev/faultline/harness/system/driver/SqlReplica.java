@@ -35,11 +35,11 @@ public record SqlReplica(String position, String dump) {
     if (position.isEmpty() || dump.isEmpty()) {
       throw position
           .orElseGet(dump::get)
-          .wrong(
+          .error(
               "add both 'replica-position' and 'replica-dump'; only replicas at the same position can be compared");
     }
     if (!url.value().contains("{client}") || url.value().contains("{clients}")) {
-      throw url.wrong("'replica-dump' must be sent to each node; use {client} in the URL");
+      throw url.error("'replica-dump' must be sent to each node; use {client} in the URL");
     }
     return new SqlReplica(position.get().value(), dump.get().value());
   }

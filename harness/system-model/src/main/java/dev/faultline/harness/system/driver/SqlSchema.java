@@ -25,7 +25,7 @@ final class SqlSchema {
   private final String name;
 
   /** Whether creation has been attempted with a definite result. */
-  private boolean decided;
+  private boolean creationAttempted;
 
   private Kind kind = Kind.NONE;
 
@@ -47,7 +47,7 @@ final class SqlSchema {
   }
 
   private synchronized Kind create(Connection database) throws SQLException {
-    if (!decided) {
+    if (!creationAttempted) {
       Kind supported = kindOf(database);
       try {
         if (supported != Kind.NONE) {
@@ -60,7 +60,7 @@ final class SqlSchema {
           throw e;
         }
       }
-      decided = true;
+      creationAttempted = true;
     }
     return kind;
   }

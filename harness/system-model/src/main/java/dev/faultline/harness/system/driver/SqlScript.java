@@ -18,9 +18,9 @@ public record SqlScript(SqlDriver driver, List<String> statements) implements Se
   @Override
   public void send(FaultedNode node, Duration timeout) throws SQLException {
     NodeAddresses addresses = node.addresses();
-    Map<String, InetSocketAddress> ofRole =
+    Map<String, InetSocketAddress> roleEndpoints =
         Maps.filterKeys(addresses.clients(), addresses.peers()::containsKey);
-    try (Connection database = driver.connect(addresses.client(), ofRole);
+    try (Connection database = driver.connect(addresses.client(), roleEndpoints);
         Statement statement = database.createStatement()) {
       for (String sql : statements) {
         statement.execute(sql);

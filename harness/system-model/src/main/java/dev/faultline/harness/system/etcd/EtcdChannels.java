@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * fault is healed, and would make a healthy node look unreachable. ({@link ClientFactory} clients
  * are replaced for the same reason.) Thread-safe and non-blocking.
  */
-final class EtcdChannels implements EtcdCalls {
+final class EtcdChannels implements EtcdAdminTransport {
 
   private final Map<String, InetSocketAddress> endpoints;
   private final @Nullable SslContext tls;
@@ -36,7 +36,7 @@ final class EtcdChannels implements EtcdCalls {
 
   EtcdChannels(Map<String, InetSocketAddress> endpoints, @Nullable SSLContext tls) {
     this.endpoints = new LinkedHashMap<>(endpoints);
-    this.tls = tls == null ? null : JetcdClientFactory.http2(tls);
+    this.tls = tls == null ? null : JetcdClientFactory.http2SslContext(tls);
   }
 
   @Override

@@ -61,10 +61,11 @@ public class EtcdDriver implements SystemDriver {
   }
 
   /**
-   * Returns a status probe that uses {@code calls}, and closes that transport when it is closed.
+   * Returns a status probe that uses {@code transport}, and closes that transport when it is
+   * closed.
    */
-  public SystemUnderTest.StatusProbe statusProbe(EtcdCalls calls) {
-    return new EtcdStatusProbe(calls, version -> version);
+  public SystemUnderTest.StatusProbe statusProbe(EtcdAdminTransport transport) {
+    return new EtcdStatusProbe(transport, version -> version);
   }
 
   @Override
@@ -75,6 +76,6 @@ public class EtcdDriver implements SystemDriver {
   @Override
   public Membership membership(
       Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
-    return EtcdMembership.over(endpoints, nodes, tls);
+    return EtcdMembership.create(endpoints, nodes, tls);
   }
 }

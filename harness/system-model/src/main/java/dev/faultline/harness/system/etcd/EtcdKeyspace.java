@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.UnknownFieldSet;
 import dev.faultline.harness.system.Keyspace;
-import dev.faultline.harness.system.NodesInTurn;
+import dev.faultline.harness.system.NodeFailover;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.jetcd.EtcdScope;
 import dev.faultline.workloads.jetcd.JetcdClientFactory;
@@ -57,7 +57,7 @@ record EtcdKeyspace(EtcdScope scope, @Nullable SSLContext tls) implements Keyspa
     DeleteRangeRequest delete =
         DeleteRangeRequest.newBuilder().setKey(scope.prefix()).setRangeEnd(scope.end()).build();
     try (EtcdChannels etcd = new EtcdChannels(endpoints, tls)) {
-      NodesInTurn.ask(
+      NodeFailover.tryEach(
           endpoints,
           "could not remove the keys and leases of " + scope.prefix().toStringUtf8(),
           (node, unused) -> {
@@ -66,14 +66,14 @@ record EtcdKeyspace(EtcdScope scope, @Nullable SSLContext tls) implements Keyspa
                 .toCompletableFuture()
                 .join();
             Set<Long> leases = new TreeSet<>(scope.openLeases());
-            list(etcd, node).stream().filter(scope::ownsLease).forEach(leases::add);
+            listLeases(etcd, node).stream().filter(scope::ownsLease).forEach(leases::add);
             leases.forEach(lease -> revoke(etcd, node, lease));
           });
     }
   }
 
   /** Returns all lease IDs, or none if the server cannot list them or the list is too large. */
-  private static List<Long> list(EtcdChannels etcd, String node) throws IOException {
+  private static List<Long> listLeases(EtcdChannels etcd, String node) throws IOException {
     Empty response;
     try {
       response =

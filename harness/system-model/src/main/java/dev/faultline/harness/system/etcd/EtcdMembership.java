@@ -42,7 +42,7 @@ public final class EtcdMembership implements Membership {
   public interface Caller extends AutoCloseable {
 
     <Q extends Message, A> CompletionStage<A> call(
-        String through, MethodDescriptor<Q, A> method, Q request);
+        String viaNode, MethodDescriptor<Q, A> method, Q request);
 
     @Override
     void close();
@@ -50,30 +50,31 @@ public final class EtcdMembership implements Membership {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private static final String GONE = "member not found";
+  private static final String NOT_FOUND_ERROR = "member not found";
 
   /**
    * The end of etcd's error for promoting a voter. For a lagging learner, the message continues
    * with "which is in sync with leader".
    */
-  private static final String HAS_A_VOTE = "can only promote a learner member";
+  private static final String ALREADY_VOTER_ERROR = "can only promote a learner member";
 
   /**
    * The field number of {@code linearizable} in a member list request, which jetcd's stubs lack.
    */
-  private static final int LINEARIZABLE = 1;
+  private static final int LINEARIZABLE_FIELD = 1;
 
-  private static final MemberListRequest LATEST =
+  private static final MemberListRequest LINEARIZABLE_LIST_REQUEST =
       MemberListRequest.newBuilder()
           .setUnknownFields(
               UnknownFieldSet.newBuilder()
-                  .addField(LINEARIZABLE, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+                  .addField(
+                      LINEARIZABLE_FIELD, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
                   .build())
           .build();
 
   private final Caller caller;
   private final Map<String, List<String>> urls;
-  private final boolean isAlone;
+  private final boolean isSoleOperator;
   private final boolean addsLearners;
   private final Map<String, Long> ids = new HashMap<>();
   private final Set<Long> removed = new HashSet<>();
@@ -88,10 +89,10 @@ public final class EtcdMembership implements Membership {
   }
 
   private EtcdMembership(
-      Caller caller, Map<String, List<String>> urls, boolean isAlone, boolean addsLearners) {
+      Caller caller, Map<String, List<String>> urls, boolean isSoleOperator, boolean addsLearners) {
     this.caller = caller;
     this.urls = new LinkedHashMap<>(urls);
-    this.isAlone = isAlone;
+    this.isSoleOperator = isSoleOperator;
     this.addsLearners = addsLearners;
   }
 
@@ -102,7 +103,7 @@ public final class EtcdMembership implements Membership {
    * @param addsLearners whether new members stay learners until they are promoted; otherwise they
    *     become voters as soon as they have caught up
    */
-  public static EtcdMembership amongOthers(
+  public static EtcdMembership forConcurrentOperator(
       Caller caller, Map<String, List<String>> urls, boolean addsLearners) {
     return new EtcdMembership(caller, urls, false, addsLearners);
   }
@@ -111,31 +112,31 @@ public final class EtcdMembership implements Membership {
    * Creates an instance that calls the nodes at {@code endpoints}, using {@code tls} unless it is
    * null.
    */
-  public static EtcdMembership over(
+  public static EtcdMembership create(
       Map<String, InetSocketAddress> endpoints,
       Map<String, NodeAddresses> nodes,
       @Nullable SSLContext tls) {
-    return over(new EtcdChannels(endpoints, tls), nodes, tls == null ? "http://" : "https://");
+    return create(new EtcdChannels(endpoints, tls), nodes, tls == null ? "http://" : "https://");
   }
 
   /**
-   * Creates an instance that uses {@code calls}, and closes that transport when it is closed.
+   * Creates an instance that uses {@code transport}, and closes that transport when it is closed.
    *
    * @param scheme the prefix of the nodes' peer URLs, such as {@code http://}
    */
-  public static EtcdMembership over(
-      EtcdCalls calls, Map<String, NodeAddresses> nodes, String scheme) {
+  public static EtcdMembership create(
+      EtcdAdminTransport transport, Map<String, NodeAddresses> nodes, String scheme) {
     Caller caller =
         new Caller() {
           @Override
           public <Q extends Message, A> CompletionStage<A> call(
-              String through, MethodDescriptor<Q, A> method, Q request) {
-            return calls.call(through, method, request, TIMEOUT);
+              String viaNode, MethodDescriptor<Q, A> method, Q request) {
+            return transport.call(viaNode, method, request, TIMEOUT);
           }
 
           @Override
           public void close() {
-            calls.close();
+            transport.close();
           }
         };
     return new EtcdMembership(caller, urls(nodes, scheme));
@@ -151,7 +152,7 @@ public final class EtcdMembership implements Membership {
       urls.put(
           node,
           nodes.values().stream()
-              .flatMap(by -> Stream.ofNullable(by.peers().get(node)))
+              .flatMap(dialer -> Stream.ofNullable(dialer.peers().get(node)))
               .map(address -> scheme + NodeAddresses.text(address))
               .distinct()
               .toList());
@@ -160,8 +161,8 @@ public final class EtcdMembership implements Membership {
   }
 
   @Override
-  public CompletionStage<Map<String, Boolean>> members(String through) {
-    return list(through)
+  public CompletionStage<Map<String, Boolean>> members(String viaNode) {
+    return list(viaNode)
         .thenApply(members -> {
           Map<String, Boolean> names = new LinkedHashMap<>();
           for (Member member : members) {
@@ -181,67 +182,67 @@ public final class EtcdMembership implements Membership {
         .findFirst();
   }
 
-  private CompletionStage<List<Member>> list(String through) {
+  private CompletionStage<List<Member>> list(String viaNode) {
     return caller
         .call(
-            through,
+            viaNode,
             ClusterGrpc.getMemberListMethod(),
-            isAlone ? MemberListRequest.getDefaultInstance() : LATEST)
-        .thenApply(answer -> withoutRemoved(answer.getMembersList()));
+            isSoleOperator ? MemberListRequest.getDefaultInstance() : LINEARIZABLE_LIST_REQUEST)
+        .thenApply(response -> withoutRemoved(response.getMembersList()));
   }
 
   private synchronized List<Member> withoutRemoved(List<Member> members) {
-    List<Member> left = new ArrayList<>(members);
-    left.removeIf(member -> removed.contains(member.getID()));
-    if (!isAlone) {
+    List<Member> remaining = new ArrayList<>(members);
+    remaining.removeIf(member -> removed.contains(member.getID()));
+    if (!isSoleOperator) {
       ids.clear(); // Another caller has removed any member that is no longer listed.
     }
-    left.forEach(member -> nodeOf(member).ifPresent(node -> ids.put(node, member.getID())));
-    return left;
+    remaining.forEach(member -> nodeOf(member).ifPresent(node -> ids.put(node, member.getID())));
+    return remaining;
   }
 
-  private CompletionStage<Optional<Long>> lookUp(String through, String node) {
-    Optional<Long> known = known(node);
+  private CompletionStage<Optional<Long>> lookUp(String viaNode, String node) {
+    Optional<Long> known = cachedId(node);
     return known.isPresent()
         ? CompletableFuture.completedFuture(known)
-        : list(through).thenApply(unused -> known(node));
+        : list(viaNode).thenApply(unused -> cachedId(node));
   }
 
   /**
    * Returns the node's member ID. With concurrent callers it is looked up every time, since the
    * node may have been removed and added again.
    */
-  private CompletionStage<Long> idOf(String through, String node) {
+  private CompletionStage<Long> idOf(String viaNode, String node) {
     CompletionStage<Optional<Long>> id =
-        isAlone ? lookUp(through, node) : list(through).thenApply(unused -> known(node));
-    return id.thenCompose(found -> orFail(found, through, node));
+        isSoleOperator ? lookUp(viaNode, node) : list(viaNode).thenApply(unused -> cachedId(node));
+    return id.thenCompose(found -> orFail(found, viaNode, node));
   }
 
-  private static CompletionStage<Long> orFail(Optional<Long> id, String through, String node) {
+  private static CompletionStage<Long> orFail(Optional<Long> id, String viaNode, String node) {
     return id.<CompletionStage<Long>>map(CompletableFuture::completedFuture)
         .orElseGet(() ->
             CompletableFuture.failedFuture(
-                new IOException(node + " is not in the member list of " + through)));
+                new IOException(node + " is not in the member list of " + viaNode)));
   }
 
-  private synchronized Optional<Long> known(String node) {
+  private synchronized Optional<Long> cachedId(String node) {
     return Optional.ofNullable(ids.get(node));
   }
 
   @Override
-  public CompletionStage<Void> remove(String through, String node) {
-    return lookUp(through, node)
+  public CompletionStage<Void> remove(String viaNode, String node) {
+    return lookUp(viaNode, node)
         .thenCompose(id ->
-            id.isEmpty() && !isAlone
+            id.isEmpty() && !isSoleOperator
                 ? CompletableFuture.completedFuture(null) // Another caller has removed it.
-                : orFail(id, through, node).thenCompose(known -> remove(through, node, known)));
+                : orFail(id, viaNode, node).thenCompose(known -> remove(viaNode, node, known)));
   }
 
-  private CompletionStage<Void> remove(String through, String node, long id) {
-    return unless(
-            GONE,
+  private CompletionStage<Void> remove(String viaNode, String node, long id) {
+    return ignoringError(
+            NOT_FOUND_ERROR,
             caller.call(
-                through,
+                viaNode,
                 ClusterGrpc.getMemberRemoveMethod(),
                 MemberRemoveRequest.newBuilder().setID(id).build()))
         .thenRun(() -> forget(node, id));
@@ -257,21 +258,21 @@ public final class EtcdMembership implements Membership {
    * response, and etcd rejects a duplicate URL.
    */
   @Override
-  public CompletionStage<Void> add(String through, String node) {
-    return idOf(through, node)
+  public CompletionStage<Void> add(String viaNode, String node) {
+    return idOf(viaNode, node)
         .handle((id, unused) -> id != null)
-        .thenCompose(isThere ->
-            isThere
+        .thenCompose(isListed ->
+            isListed
                 ? CompletableFuture.completedFuture(null)
                 : caller
                     .call(
-                        through,
+                        viaNode,
                         ClusterGrpc.getMemberAddMethod(),
                         MemberAddRequest.newBuilder()
                             .addAllPeerURLs(urls.getOrDefault(node, List.of()))
                             .setIsLearner(addsLearners)
                             .build())
-                    .thenAccept(answer -> remember(node, answer.getMember().getID())));
+                    .thenAccept(response -> remember(node, response.getMember().getID())));
   }
 
   private synchronized void remember(String node, long id) {
@@ -279,25 +280,26 @@ public final class EtcdMembership implements Membership {
   }
 
   @Override
-  public CompletionStage<Void> promote(String through, String node) {
-    return idOf(through, node)
+  public CompletionStage<Void> promote(String viaNode, String node) {
+    return idOf(viaNode, node)
         .thenCompose(id ->
-            unless(
-                HAS_A_VOTE,
+            ignoringError(
+                ALREADY_VOTER_ERROR,
                 caller.call(
-                    through,
+                    viaNode,
                     ClusterGrpc.getMemberPromoteMethod(),
                     MemberPromoteRequest.newBuilder().setID(id).build())));
   }
 
   /**
-   * Treats an error whose message ends with {@code done} as success: the change had already been
-   * made.
+   * Treats an error whose message ends with {@code messageSuffix} as success: the change had
+   * already been made.
    */
-  private static CompletionStage<Void> unless(String done, CompletionStage<?> call) {
+  private static CompletionStage<Void> ignoringError(
+      String messageSuffix, CompletionStage<?> call) {
     return call.<Void>thenApply(unused -> null)
         .exceptionallyCompose(failure ->
-            String.valueOf(failure.getMessage()).endsWith(done)
+            String.valueOf(failure.getMessage()).endsWith(messageSuffix)
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(failure));
   }

@@ -28,7 +28,7 @@ public abstract class EtcdServer extends EtcdDriver implements SystemUnderTest {
    */
   private static final int MIN_HEARTBEATS = 5;
 
-  private static final Duration LONGEST_ELECTION = Duration.ofSeconds(50);
+  private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofSeconds(50);
 
   private final String image;
   private final List<String> entryPoint;
@@ -71,18 +71,18 @@ public abstract class EtcdServer extends EtcdDriver implements SystemUnderTest {
   public Optional<String> refusal(SystemOptions options) {
     Duration heartbeat = options.heartbeat();
     Duration election = options.electionTimeout();
-    Duration least = heartbeat.multipliedBy(MIN_HEARTBEATS);
-    if (election.compareTo(least) < 0) {
+    Duration minElectionTimeout = heartbeat.multipliedBy(MIN_HEARTBEATS);
+    if (election.compareTo(minElectionTimeout) < 0) {
       return Optional.of(
           "an election timeout of %s is too short for a heartbeat interval of %s; use at least %s"
               .formatted(
                   HumanDuration.format(election),
                   HumanDuration.format(heartbeat),
-                  HumanDuration.format(least)));
+                  HumanDuration.format(minElectionTimeout)));
     }
-    return election.compareTo(LONGEST_ELECTION) > 0
+    return election.compareTo(MAX_ELECTION_TIMEOUT) > 0
         ? Optional.of(
-            "the election timeout must be at most " + HumanDuration.format(LONGEST_ELECTION))
+            "the election timeout must be at most " + HumanDuration.format(MAX_ELECTION_TIMEOUT))
         : Optional.empty();
   }
 

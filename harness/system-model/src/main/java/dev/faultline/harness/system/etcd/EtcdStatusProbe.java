@@ -23,39 +23,39 @@ import org.jspecify.annotations.Nullable;
 /** Queries the status of etcd v3 API nodes with {@code Maintenance.Status}. */
 public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
 
-  private static final Pattern TELLS_NOT_WHAT_IT_APPLIED = Pattern.compile("3\\.[0-3]\\..*");
+  private static final Pattern VERSIONS_WITHOUT_APPLIED_INDEX = Pattern.compile("3\\.[0-3]\\..*");
 
-  private final UnaryOperator<String> shownVersion;
+  private final UnaryOperator<String> versionFormatter;
   private final Map<Long, String> names = new ConcurrentHashMap<>();
-  private final EtcdCalls calls;
+  private final EtcdAdminTransport transport;
 
   /**
    * Creates a probe that opens its own connections.
    *
-   * @param shownVersion converts the version that a node reports into the text shown to users
+   * @param versionFormatter converts the version that a node reports into the text shown to users
    * @param tls the TLS context; null for plain TCP
    */
   public EtcdStatusProbe(
       Map<String, InetSocketAddress> endpoints,
-      UnaryOperator<String> shownVersion,
+      UnaryOperator<String> versionFormatter,
       @Nullable SSLContext tls) {
-    this(new EtcdChannels(endpoints, tls), shownVersion);
+    this(new EtcdChannels(endpoints, tls), versionFormatter);
   }
 
-  /** Creates a probe that uses {@code calls}, and closes that transport when it is closed. */
-  public EtcdStatusProbe(EtcdCalls calls, UnaryOperator<String> shownVersion) {
-    this.calls = calls;
-    this.shownVersion = shownVersion;
+  /** Creates a probe that uses {@code transport}, and closes that transport when it is closed. */
+  public EtcdStatusProbe(EtcdAdminTransport transport, UnaryOperator<String> versionFormatter) {
+    this.transport = transport;
+    this.versionFormatter = versionFormatter;
   }
 
   @Override
   public CompletionStage<NodeStatus> status(String node, Duration timeout) {
-    return ask(node, timeout)
+    return requestStatus(node, timeout)
         .thenCompose(status -> {
           names.put(status.getHeader().getMemberId(), node);
           return isKnown(status.getLeader())
               ? CompletableFuture.completedFuture(status)
-              : learnNames(node, timeout).handle((unused, unused2) -> status);
+              : fetchMemberNames(node, timeout).handle((unused, unused2) -> status);
         })
         .thenApply(status -> toStatus(node, status));
   }
@@ -63,15 +63,15 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
   /** Queries a node's version; empty for a server that only imitates etcd and reports none. */
   @Override
   public CompletionStage<Optional<String>> version(String node, Duration timeout) {
-    return ask(node, timeout)
+    return requestStatus(node, timeout)
         .thenApply(status ->
             Optional.of(status.getVersion())
                 .filter(version -> !version.isEmpty())
-                .map(shownVersion));
+                .map(versionFormatter));
   }
 
-  private CompletionStage<StatusResponse> ask(String node, Duration timeout) {
-    return calls.call(
+  private CompletionStage<StatusResponse> requestStatus(String node, Duration timeout) {
+    return transport.call(
         node, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), timeout);
   }
 
@@ -83,8 +83,8 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
    * Fetches the member list to map IDs to names, including that of a leader that has not responded
    * yet.
    */
-  private CompletionStage<MemberListResponse> learnNames(String node, Duration timeout) {
-    return calls
+  private CompletionStage<MemberListResponse> fetchMemberNames(String node, Duration timeout) {
+    return transport
         .call(
             node,
             ClusterGrpc.getMemberListMethod(),
@@ -105,13 +105,13 @@ public final class EtcdStatusProbe implements SystemUnderTest.StatusProbe {
         names.get(status.getLeader()),
         status.getRaftTerm(),
         status.getRaftIndex(),
-        TELLS_NOT_WHAT_IT_APPLIED.matcher(status.getVersion()).matches()
+        VERSIONS_WITHOUT_APPLIED_INDEX.matcher(status.getVersion()).matches()
             ? status.getRaftIndex()
             : status.getRaftAppliedIndex());
   }
 
   @Override
   public void close() {
-    calls.close();
+    transport.close();
   }
 }

@@ -1,6 +1,6 @@
 package dev.faultline.harness.system.file;
 
-import dev.faultline.harness.system.DrivenSystem;
+import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.HealthCheck;
 import java.util.Optional;
 
@@ -8,7 +8,7 @@ import java.util.Optional;
  * A system that has no code apart from its driver. Its probes are data, which a simulator can
  * execute in its own way.
  */
-public sealed interface DeclaredSystem extends DrivenSystem permits DescribedSystem {
+public sealed interface DeclaredSystem extends DriverBackedSystem permits FileDefinedSystem {
 
   /** Returns the check that a node is ready to serve. */
   HealthCheck health();

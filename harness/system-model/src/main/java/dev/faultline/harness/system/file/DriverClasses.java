@@ -39,7 +39,7 @@ final class DriverClasses {
 
   private static final Pattern COORDINATES = Pattern.compile("[\\w.-]+:[\\w.-]+:[\\w.-]+");
 
-  private static final String COPY =
+  private static final String COPY_DEPENDENCIES_GOAL =
       "org.apache.maven.plugins:maven-dependency-plugin:3.10.0:copy-dependencies";
 
   private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(10);
@@ -48,9 +48,9 @@ final class DriverClasses {
    * A system property that allows class loaders to be reused, because runs leave no state in static
    * fields. It is set only in JVMs that simulate servers.
    */
-  private static final String KEEPS = "faultline.keeps-classes";
+  private static final String REUSE_LOADERS_PROPERTY = "faultline.keeps-classes";
 
-  private static final Map<List<Object>, URLClassLoader> KEPT = new ConcurrentHashMap<>();
+  private static final Map<List<Object>, URLClassLoader> CACHED_LOADERS = new ConcurrentHashMap<>();
 
   private DriverClasses() {}
 
@@ -59,11 +59,11 @@ final class DriverClasses {
    * one.
    */
   static SystemDriver driver(
-      String name, String where, ClassLoader loader, Map<String, String> options) {
+      String name, String location, ClassLoader loader, Map<String, String> options) {
     return Plugins.instance(
         SystemDriver.class,
         name,
-        where,
+        location,
         loader,
         found -> {
           try {
@@ -81,28 +81,28 @@ final class DriverClasses {
    * @param libraries each as GROUP:ARTIFACT:VERSION
    */
   static Path fetch(List<YamlNode.Text> libraries) {
-    for (YamlNode.Text one : libraries) {
-      if (!COORDINATES.matcher(one.value()).matches()) {
+    for (YamlNode.Text library : libraries) {
+      if (!COORDINATES.matcher(library.value()).matches()) {
         throw new UserError(
-            one.where(),
-            "'" + one.value() + "' is not a Maven coordinate; use GROUP:ARTIFACT:VERSION");
+            library.location(),
+            "'" + library.value() + "' is not a Maven coordinate; use GROUP:ARTIFACT:VERSION");
       }
     }
     List<String> names = libraries.stream().map(YamlNode.Text::value).toList();
-    Path cache = FileTree.cache().resolve("libraries");
-    Path place = cache.resolve(directoryName(String.join("+", names).replace(':', '_')));
-    if (Files.isDirectory(place)) {
-      return place;
+    Path cache = FileTree.cacheDirectory().resolve("libraries");
+    Path target = cache.resolve(directoryName(String.join("+", names).replace(':', '_')));
+    if (Files.isDirectory(target)) {
+      return target;
     }
     try {
       Files.createDirectories(cache);
       Path work = Files.createTempDirectory(cache, ".fetching-");
       try {
-        copy(names, work, libraries.getFirst().where());
-        return Files.move(work.resolve("jars"), place, StandardCopyOption.ATOMIC_MOVE);
+        runMavenCopy(names, work, libraries.getFirst().location());
+        return Files.move(work.resolve("jars"), target, StandardCopyOption.ATOMIC_MOVE);
       } catch (IOException e) {
-        if (Files.isDirectory(place)) {
-          return place; // Another run fetched them at the same time.
+        if (Files.isDirectory(target)) {
+          return target; // Another run fetched them at the same time.
         }
         throw e;
       } finally {
@@ -110,7 +110,7 @@ final class DriverClasses {
       }
     } catch (IOException e) {
       throw new UserError(
-          libraries.getFirst().where(),
+          libraries.getFirst().location(),
           "cannot write the libraries to the cache " + cache + ": " + e);
     }
   }
@@ -122,7 +122,8 @@ final class DriverClasses {
         : libraries.substring(0, 180) + "-" + Integer.toHexString(libraries.hashCode());
   }
 
-  private static void copy(List<String> names, Path work, String where) throws IOException {
+  private static void runMavenCopy(List<String> names, Path work, String location)
+      throws IOException {
     String dependencies =
         names.stream()
             .map(name -> name.split(":"))
@@ -145,7 +146,7 @@ final class DriverClasses {
             "-B",
             "-f",
             pom.toString(),
-            COPY,
+            COPY_DEPENDENCIES_GOAL,
             "-DincludeScope=runtime",
             "-DoutputDirectory=" + work.resolve("jars"));
     String javaHome = System.getenv().getOrDefault("JAVA_HOME", System.getProperty("java.home"));
@@ -157,7 +158,7 @@ final class DriverClasses {
             .cancellable();
     if (!succeeds(maven)) {
       throw new UserError(
-          where, "Maven cannot fetch " + String.join(", ", names) + ": " + reason(log));
+          location, "Maven cannot fetch " + String.join(", ", names) + ": " + mavenError(log));
     }
   }
 
@@ -175,7 +176,7 @@ final class DriverClasses {
   }
 
   /** Returns the error from Maven's log that names a missing library, or else its first error. */
-  static String reason(Path log) throws IOException {
+  static String mavenError(Path log) throws IOException {
     try (Stream<String> lines = Files.lines(log, StandardCharsets.UTF_8)) {
       return lines
           .filter(line -> line.startsWith("[ERROR]"))
@@ -193,40 +194,42 @@ final class DriverClasses {
    */
   static URLClassLoader loader(Path directory, ClassLoader parent) {
     try (Stream<Path> jars = Files.list(directory)) {
-      List<URL> places = new ArrayList<>();
+      List<URL> urls = new ArrayList<>();
       for (Path jar : jars.sorted().toList()) {
-        places.add(jar.toUri().toURL());
+        urls.add(jar.toUri().toURL());
       }
-      return loader("libraries", places.toArray(URL[]::new), parent);
+      return loader("libraries", urls.toArray(URL[]::new), parent);
     } catch (IOException e) {
       throw new UserError(directory.toString(), "cannot be read: " + e.getMessage());
     }
   }
 
   /**
-   * Returns a class loader for {@code places}, reusing that of an earlier run if runs leave their
+   * Returns a class loader for {@code urls}, reusing that of an earlier run if runs leave their
    * classes unchanged.
    */
-  private static URLClassLoader loader(String name, URL[] places, ClassLoader parent) {
-    ClassLoader above = lasting(parent);
-    return above == null
-        ? new URLClassLoader(name, places, parent)
-        : KEPT.computeIfAbsent(
-            List.of(above, Arrays.toString(places)),
-            unused -> new URLClassLoader(name, places, above));
+  private static URLClassLoader loader(String name, URL[] urls, ClassLoader parent) {
+    ClassLoader ancestor = reusableLoader(parent);
+    return ancestor == null
+        ? new URLClassLoader(name, urls, parent)
+        : CACHED_LOADERS.computeIfAbsent(
+            List.of(ancestor, Arrays.toString(urls)),
+            unused -> new URLClassLoader(name, urls, ancestor));
   }
 
   /**
    * Returns an equivalent of {@code loader} that outlives this run, or null if there is none or
    * reuse is disabled.
    */
-  private static @Nullable ClassLoader lasting(ClassLoader loader) {
-    ClassLoader above = loader;
-    while (above instanceof URLClassLoader none && none.getURLs().length == 0) {
-      above = none.getParent(); // Skip an empty loader, which is closed with the run.
+  private static @Nullable ClassLoader reusableLoader(ClassLoader loader) {
+    ClassLoader ancestor = loader;
+    while (ancestor instanceof URLClassLoader urlLoader && urlLoader.getURLs().length == 0) {
+      ancestor = urlLoader.getParent(); // Skip an empty loader, which is closed with the run.
     }
-    boolean lasts = DriverClasses.class.getClassLoader().equals(above) || KEPT.containsValue(above);
-    return lasts && Boolean.getBoolean(KEEPS) ? above : null;
+    boolean isReusable =
+        DriverClasses.class.getClassLoader().equals(ancestor)
+            || CACHED_LOADERS.containsValue(ancestor);
+    return isReusable && Boolean.getBoolean(REUSE_LOADERS_PROPERTY) ? ancestor : null;
   }
 
   /**
@@ -236,33 +239,33 @@ final class DriverClasses {
    * @param loader provides the classes to compile against
    * @return the name of the class, its directory, and a class loader for it
    */
-  static Compiled compile(Path source, String where, ClassLoader loader) {
+  static Compiled compile(Path source, String location, ClassLoader loader) {
     try {
       String classPath = classPath(loader);
       CompiledSource compiled =
           CompiledSource.of(
               source,
               classPath,
-              filesIn(classPath),
-              FileTree.cache().resolve("drivers"),
+              fingerprint(classPath),
+              FileTree.cacheDirectory().resolve("drivers"),
               List.of());
-      URL[] places = {compiled.directory().toUri().toURL()};
+      URL[] urls = {compiled.directory().toUri().toURL()};
       return new Compiled(
-          compiled.mainClass(), compiled.directory(), loader("driver", places, loader));
+          compiled.mainClass(), compiled.directory(), loader("driver", urls, loader));
     } catch (CompiledSource.DoesNotCompileException e) {
-      throw new UserError(where, "the driver does not compile:\n" + e.getMessage());
+      throw new UserError(location, "the driver does not compile:\n" + e.getMessage());
     } catch (IOException e) {
-      throw new UserError(where, "the driver " + source + " cannot be read: " + e);
+      throw new UserError(location, "the driver " + source + " cannot be read: " + e);
     }
   }
 
   /** Returns a fingerprint of a class path: its files with their sizes and modification times. */
-  private static String filesIn(String classPath) throws IOException {
+  private static String fingerprint(String classPath) throws IOException {
     StringBuilder all = new StringBuilder();
-    for (String place : classPath.split(File.pathSeparator, -1)) {
-      all.append(place);
-      if (Files.exists(Path.of(place))) {
-        try (Stream<Path> files = Files.walk(Path.of(place))) { // For a JAR, yields just that file.
+    for (String entry : classPath.split(File.pathSeparator, -1)) {
+      all.append(entry);
+      if (Files.exists(Path.of(entry))) {
+        try (Stream<Path> files = Files.walk(Path.of(entry))) { // For a JAR, yields just that file.
           files
               .sorted()
               .map(Path::toFile)
@@ -278,12 +281,14 @@ final class DriverClasses {
   record Compiled(String name, Path directory, ClassLoader loader) {}
 
   private static String classPath(ClassLoader loader) {
-    List<String> places = new ArrayList<>(List.of(System.getProperty("java.class.path")));
-    for (ClassLoader one = loader; one instanceof URLClassLoader jars; one = one.getParent()) {
+    List<String> entries = new ArrayList<>(List.of(System.getProperty("java.class.path")));
+    for (ClassLoader current = loader;
+        current instanceof URLClassLoader jars;
+        current = current.getParent()) {
       for (URL jar : jars.getURLs()) {
-        places.add(Path.of(URI.create(jar.toString())).toString());
+        entries.add(Path.of(URI.create(jar.toString())).toString());
       }
     }
-    return String.join(File.pathSeparator, places);
+    return String.join(File.pathSeparator, entries);
   }
 }

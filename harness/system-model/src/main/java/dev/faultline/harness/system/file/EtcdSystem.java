@@ -54,7 +54,7 @@ public final class EtcdSystem extends EtcdServer {
   private final @Nullable String version;
 
   /** Loaded lazily, because most commands instantiate this system only to get its name. */
-  private final Supplier<SystemUnderTest> described = Suppliers.memoize(this::read);
+  private final Supplier<SystemUnderTest> delegate = Suppliers.memoize(this::read);
 
   /** Creates the system, without TLS or a version requirement. */
   public EtcdSystem() {
@@ -68,7 +68,7 @@ public final class EtcdSystem extends EtcdServer {
   }
 
   private SystemUnderTest read() {
-    SystemUnderTest plain = SystemFile.ofJar("etcd.yaml");
+    SystemUnderTest plain = SystemFile.fromResource("etcd.yaml");
     SSLContext context = tls();
     return context == null ? plain : plain.withTls(context).orElseThrow();
   }
@@ -98,8 +98,8 @@ public final class EtcdSystem extends EtcdServer {
   @Override
   public Optional<String> refusal(SystemOptions options) {
     // In a comparison, the same name is passed as both the program and the image.
-    boolean isOfImage = options.image().stream().anyMatch(name -> !isProgram(name));
-    if (version == null || isOfImage) {
+    boolean usesImage = options.image().stream().anyMatch(name -> !isProgram(name));
+    if (version == null || usesImage) {
       return super.refusal(options);
     }
     try {
@@ -143,30 +143,30 @@ public final class EtcdSystem extends EtcdServer {
 
   @Override
   public Timekeeping timekeeping() {
-    return described.get().timekeeping();
+    return delegate.get().timekeeping();
   }
 
   @Override
   public Variants huntVariants() {
-    return described.get().huntVariants();
+    return delegate.get().huntVariants();
   }
 
   @Override
   public List<? extends FaultProvider> faults() {
-    return described.get().faults();
+    return delegate.get().faults();
   }
 
   @Override
   public PeerRouting peerRouting() {
-    return described.get().peerRouting();
+    return delegate.get().peerRouting();
   }
 
   @Override
   public Launch process(NodeAddresses node, SystemOptions options) throws EnvironmentException {
     Launch launch = container(node, options);
-    List<String> words = new ArrayList<>(List.of(PROGRAM.find(options)));
-    words.addAll(launch.words());
-    return new Launch(words, launch.environment());
+    List<String> command = new ArrayList<>(List.of(PROGRAM.find(options)));
+    command.addAll(launch.words());
+    return new Launch(command, launch.environment());
   }
 
   /**
@@ -174,7 +174,7 @@ public final class EtcdSystem extends EtcdServer {
    */
   @Override
   public Launch container(NodeAddresses node, SystemOptions options) {
-    Launch launch = described.get().container(node, options);
+    Launch launch = delegate.get().container(node, options);
     Map<String, String> environment = new LinkedHashMap<>(launch.environment());
     if (options.arguments().stream().anyMatch(argument -> argument.startsWith("--logger"))) {
       environment.remove("ETCD_LOGGER");
@@ -185,6 +185,6 @@ public final class EtcdSystem extends EtcdServer {
   @Override
   public CompletionStage<Long> probePeer(
       InetSocketAddress address, int payloadBytes, Duration timeout) {
-    return described.get().probePeer(address, payloadBytes, timeout);
+    return delegate.get().probePeer(address, payloadBytes, timeout);
   }
 }

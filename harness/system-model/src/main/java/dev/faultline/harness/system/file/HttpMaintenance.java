@@ -5,7 +5,7 @@ import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.driver.HttpAnswer;
+import dev.faultline.harness.system.driver.HttpReply;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -36,7 +36,7 @@ public final class HttpMaintenance implements Maintenance {
 
   /** Sends one request. The result fails with a {@link ConnectException} if it was never sent. */
   public interface Sender {
-    CompletionStage<HttpAnswer> send(
+    CompletionStage<HttpReply> send(
         String method, URI uri, Map<String, String> headers, String body, Duration timeout);
   }
 
@@ -47,13 +47,16 @@ public final class HttpMaintenance implements Maintenance {
 
   private final String name;
   private final String description;
-  private final List<FaultAct.OfRequest> requests;
+  private final List<FileFaultAction.HttpAction> requests;
 
   /** Whether a request that fails on the target is sent to the other nodes in turn. */
   private final boolean isForAnyNode;
 
   HttpMaintenance(
-      String name, String description, List<FaultAct.OfRequest> requests, boolean isForAnyNode) {
+      String name,
+      String description,
+      List<FileFaultAction.HttpAction> requests,
+      boolean isForAnyNode) {
     this.name = name;
     this.description = description;
     this.requests = List.copyOf(requests);
@@ -84,8 +87,7 @@ public final class HttpMaintenance implements Maintenance {
           headers.forEach(request::header);
           return client
               .sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-              .thenApply(
-                  reply -> new HttpAnswer(reply.statusCode(), reply.headers(), reply.body()));
+              .thenApply(reply -> new HttpReply(reply.statusCode(), reply.headers(), reply.body()));
         };
     try {
       perform(node, sender).toCompletableFuture().get();
@@ -106,12 +108,12 @@ public final class HttpMaintenance implements Maintenance {
           .forEach(other -> servers.add(other.getValue()));
     }
     CompletionStage<String> response = CompletableFuture.completedFuture("");
-    for (FaultAct.OfRequest request : requests) {
+    for (FileFaultAction.HttpAction request : requests) {
       response =
           response.thenCompose(previous -> {
-            String place = expand(request.place(), node, previous);
+            String url = expand(request.url(), node, previous);
             String body = expand(request.body(), node, previous);
-            List<URI> uris = uris(place, node, servers);
+            List<URI> uris = uris(url, node, servers);
             CompletionStage<String> attempt = send(sender, request.method(), uris.getFirst(), body);
             for (URI other : uris.subList(1, uris.size())) {
               attempt =
@@ -124,13 +126,11 @@ public final class HttpMaintenance implements Maintenance {
     return response;
   }
 
-  private static List<URI> uris(String place, FaultedNode node, List<InetSocketAddress> servers) {
+  private static List<URI> uris(String url, FaultedNode node, List<InetSocketAddress> servers) {
     String scheme = node.tls().isPresent() ? "https://" : "http://";
-    return place.startsWith("/")
-        ? servers.stream()
-            .map(each -> URI.create(scheme + NodeAddresses.text(each) + place))
-            .toList()
-        : List.of(URI.create(place));
+    return url.startsWith("/")
+        ? servers.stream().map(each -> URI.create(scheme + NodeAddresses.text(each) + url)).toList()
+        : List.of(URI.create(url));
   }
 
   private static CompletionStage<String> send(Sender sender, String method, URI uri, String body) {
@@ -140,20 +140,20 @@ public final class HttpMaintenance implements Maintenance {
             : Map.of();
     return sender
         .send(method, uri, headers, body, TIMEOUT)
-        .handle((answer, failure) -> {
+        .handle((httpReply, failure) -> {
           if (failure != null) {
             throw Throwables.getCausalChain(failure).stream()
                     .anyMatch(ConnectException.class::isInstance)
                 ? rejected(uri.getAuthority() + " cannot be reached")
                 : new CompletionException(failure);
           }
-          int status = answer.statusCode();
+          int status = httpReply.statusCode();
           if (status / 100 == 2) {
-            return answer.body();
+            return httpReply.body();
           }
           String error =
               "%s %s returned HTTP %d %s"
-                  .formatted(method, uri.getPath(), status, quoted(answer.body()))
+                  .formatted(method, uri.getPath(), status, quoted(httpReply.body()))
                   .strip();
           // These statuses report a timeout, after which the operation may still take effect.
           throw status == 503 || status == 504
@@ -164,7 +164,7 @@ public final class HttpMaintenance implements Maintenance {
 
   private static String expand(Template template, FaultedNode node, String previous) {
     return POINTER
-        .matcher(template.fillIn(node.addresses(), SystemOptions.STANDARD))
+        .matcher(template.expand(node.addresses(), SystemOptions.STANDARD))
         .replaceAll(pointer -> Matcher.quoteReplacement(valueAt(pointer.group(1), previous)));
   }
 

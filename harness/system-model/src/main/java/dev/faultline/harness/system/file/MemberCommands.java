@@ -21,84 +21,87 @@ import java.util.concurrent.ConcurrentHashMap;
  * Changes a cluster's membership with the external commands in a {@linkplain SystemFile system
  * file}. Exit code 0 means success.
  *
- * @param words the commands
+ * @param templates the commands
  * @param endpoints each node's client address
  * @param nodes the addresses with which each node is configured
  * @param added the nodes that have been added but are not voters yet
  */
 record MemberCommands(
-    Words words,
+    Templates templates,
     Map<String, InetSocketAddress> endpoints,
     Map<String, NodeAddresses> nodes,
     Set<String> added)
     implements Membership {
 
   /** The variable for the client address of the member that receives the command. */
-  static final String THROUGH = "through";
+  static final String THROUGH_VARIABLE = "through";
 
   /**
    * The command templates, each an executable with its arguments. An empty command is skipped.
    *
    * @param list prints the members
-   * @param listed the text that {@code list} prints for a node that is a member
+   * @param memberMarker the text that {@code list} prints for a node that is a member
    * @param remove removes a node
    * @param add adds a node, before it is started
    * @param promote promotes a running node to a voter
-   * @param joining additional arguments for a node that joins
+   * @param joinArguments additional arguments for a node that joins
    */
-  record Words(
+  record Templates(
       List<Template> list,
-      Template listed,
+      Template memberMarker,
       List<Template> remove,
       List<Template> add,
       List<Template> promote,
-      List<Template> joining) {}
+      List<Template> joinArguments) {}
 
   MemberCommands(
-      Words words, Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
-    this(words, endpoints, nodes, ConcurrentHashMap.newKeySet());
+      Templates templates,
+      Map<String, InetSocketAddress> endpoints,
+      Map<String, NodeAddresses> nodes) {
+    this(templates, endpoints, nodes, ConcurrentHashMap.newKeySet());
   }
 
   @Override
-  public CompletionStage<Map<String, Boolean>> members(String through) {
-    return BlockingProbe.ask(() -> list(through));
+  public CompletionStage<Map<String, Boolean>> members(String viaNode) {
+    return BlockingProbe.ask(() -> list(viaNode));
   }
 
-  private Map<String, Boolean> list(String through) throws IOException {
-    String printed = run(words.list(), through, through);
+  private Map<String, Boolean> list(String viaNode) throws IOException {
+    String output = run(templates.list(), viaNode, viaNode);
     Map<String, Boolean> members = new LinkedHashMap<>();
     nodes.forEach((node, addresses) -> {
-      boolean votes = printed.contains(words.listed().fillIn(addresses, SystemOptions.STANDARD));
-      if (votes || added.contains(node)) {
-        members.put(node, votes);
+      boolean isVoter =
+          output.contains(templates.memberMarker().expand(addresses, SystemOptions.STANDARD));
+      if (isVoter || added.contains(node)) {
+        members.put(node, isVoter);
       }
     });
     return members;
   }
 
   @Override
-  public CompletionStage<Void> remove(String through, String node) {
+  public CompletionStage<Void> remove(String viaNode, String node) {
     return BlockingProbe.ask(() -> {
-      run(words.remove(), through, node);
+      run(templates.remove(), viaNode, node);
       return null;
     });
   }
 
   @Override
-  public CompletionStage<Void> add(String through, String node) {
+  public CompletionStage<Void> add(String viaNode, String node) {
     return BlockingProbe.ask(() -> {
-      run(words.add(), through, node);
+      run(templates.add(), viaNode, node);
       added.add(node);
       return null;
     });
   }
 
   @Override
-  public CompletionStage<Void> promote(String through, String node) {
+  public CompletionStage<Void> promote(String viaNode, String node) {
     return BlockingProbe.ask(() -> {
-      run(words.promote(), through, node);
-      if (!list(through).getOrDefault(node, false)) {
-        throw new IOException(node + " is missing from the member list of " + through);
+      run(templates.promote(), viaNode, node);
+      if (!list(viaNode).getOrDefault(node, false)) {
+        throw new IOException(node + " is missing from the member list of " + viaNode);
       }
       added.remove(node);
       return null;
@@ -106,23 +109,27 @@ record MemberCommands(
   }
 
   /**
-   * Runs a command that concerns {@code node} against the member {@code through}, and returns its
+   * Runs a command that concerns {@code node} against the member {@code viaNode}, and returns its
    * output.
    */
-  private String run(List<Template> command, String through, String node) throws IOException {
+  private String run(List<Template> command, String viaNode, String node) throws IOException {
     if (command.isEmpty()) {
       return "";
     }
-    NodeAddresses about = Objects.requireNonNull(nodes.get(node), node);
-    String asked = NodeAddresses.text(Objects.requireNonNull(endpoints.get(through), through));
-    return new LocalCommand(arguments(command, asked, about), Path.of(".")).run();
+    NodeAddresses subject = Objects.requireNonNull(nodes.get(node), node);
+    String viaAddress = NodeAddresses.text(Objects.requireNonNull(endpoints.get(viaNode), viaNode));
+    return new LocalCommand(arguments(command, viaAddress, subject), Path.of(".")).run();
   }
 
-  /** Fills in {@code command} for the node {@code about}, sent to the address {@code asked}. */
-  static List<String> arguments(List<Template> command, String asked, NodeAddresses about) {
+  /**
+   * Fills in {@code command} for the node {@code subject}, sent to the address {@code viaAddress}.
+   */
+  static List<String> arguments(List<Template> command, String viaAddress, NodeAddresses subject) {
     List<ShellWord> filled = new ArrayList<>();
     for (Template word : command) {
-      filled.add(word.with(Map.of(THROUGH, asked)).word(about, SystemOptions.STANDARD));
+      filled.add(
+          word.with(Map.of(THROUGH_VARIABLE, viaAddress))
+              .toShellWord(subject, SystemOptions.STANDARD));
     }
     return ShellCommands.arguments(filled);
   }

@@ -3,7 +3,7 @@ package dev.faultline.harness.system.file;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
-import dev.faultline.harness.system.driver.FileRules;
+import dev.faultline.harness.system.driver.SystemFileRules;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.fault.FaultSpec;
 import java.io.IOException;
@@ -32,18 +32,18 @@ public final class RoleLayout {
   private static final int MAX_NODES = 30;
 
   /** The default count for a system that is written in Java, such as etcd. */
-  private static final int REPLICAS = 3;
+  private static final int DEFAULT_REPLICAS = 3;
 
   /**
    * One role.
    *
-   * @param where the position of its name
+   * @param location the position of its name
    * @param file the system file that it includes, if any
    * @param included the keys of that file; empty if there is none
    */
   record Entry(
       String name,
-      String where,
+      String location,
       YamlNode.Mapping keys,
       List<String> nodes,
       Optional<Path> file,
@@ -84,25 +84,25 @@ public final class RoleLayout {
         throw system
             .value(CLIENTS)
             .get()
-            .wrong(
+            .error(
                 "'clients' names one of the 'roles', but this file has none; for a driver, use 'client'");
       }
       return Optional.empty();
     }
-    YamlNode.Mapping declared = system.within(ROLES, List.of());
+    YamlNode.Mapping declared = system.childMapping(ROLES, List.of());
     Map<String, Entry> roles = new LinkedHashMap<>();
     declared.entries().forEach((name, role) -> roles.put(name, entry(file, name, role)));
     if (roles.isEmpty()) {
-      throw declared.wrong("'roles' is empty; define at least one role");
+      throw declared.error("'roles' is empty; define at least one role");
     }
     RoleLayout layout = new RoleLayout(roles, clients(system, roles));
     if (layout.nodes().size() > MAX_NODES) {
-      throw declared.wrong("the roles have more than " + MAX_NODES + " nodes in total");
+      throw declared.error("the roles have more than " + MAX_NODES + " nodes in total");
     }
     for (Entry role : roles.values()) {
       if (layout.nodes().contains(role.name())) {
         throw new UserError(
-            role.where(), "'" + role.name() + "' is also the name of a node; rename the role");
+            role.location(), "'" + role.name() + "' is also the name of a node; rename the role");
       }
     }
     var unused = layout.inStartOrder();
@@ -112,7 +112,7 @@ public final class RoleLayout {
   private static Entry entry(Path file, String name, YamlNode.Entry role) {
     if (!name.matches("[a-z]([a-z0-9-]{0,28}[a-z0-9])?")) {
       throw new UserError(
-          role.where(),
+          role.location(),
           "'%s' is not a valid role name; use up to 30 lowercase letters, digits and hyphens"
               .formatted(name));
     }
@@ -120,13 +120,14 @@ public final class RoleLayout {
         FaultSpec.names().stream().filter(each -> each.endsWith(":" + name)).findFirst();
     if (fault.isPresent()) {
       throw new UserError(
-          role.where(),
+          role.location(),
           "a role cannot be called '%s', because of the fault %s; rename the role"
               .formatted(name, fault.get()));
     }
     List<String> known = new ArrayList<>(SystemFile.KEYS);
     known.removeAll(
-        List.of(ROLES, CLIENTS, "name", "run", FileVariants.VARIANTS, FileVariants.SNAPSHOT_AFTER));
+        List.of(
+            ROLES, CLIENTS, "name", "run", VariantsReader.VARIANTS, VariantsReader.SNAPSHOT_AFTER));
     known.addAll(List.of(SYSTEM, COUNT, AFTER));
     YamlNode.Mapping keys = role.value().mapping("the role '" + name + "'", known);
     Optional<YamlNode.Text> system = keys.text(SYSTEM);
@@ -134,18 +135,18 @@ public final class RoleLayout {
     YamlNode.Mapping included =
         other.isPresent()
             ? include(other.get(), system.orElseThrow())
-            : new YamlNode.Mapping(keys.where(), Map.of());
+            : new YamlNode.Mapping(keys.location(), Map.of());
     int count =
         keys.text(COUNT)
-            .or(() -> included.within("run", List.of()).text("nodes"))
+            .or(() -> included.childMapping("run", List.of()).text("nodes"))
             .map(RoleLayout::count)
-            .orElse(system.isPresent() ? REPLICAS : 1);
+            .orElse(system.isPresent() ? DEFAULT_REPLICAS : 1);
     List<String> nodes = IntStream.rangeClosed(1, count).mapToObj(index -> name + index).toList();
-    return new Entry(name, role.where(), keys, nodes, other, included);
+    return new Entry(name, role.location(), keys, nodes, other, included);
   }
 
   private static Optional<Path> locate(Path file, String system) {
-    return SystemFile.isNamedBy(system)
+    return SystemFile.isFilePath(system)
         ? Optional.of(file.toAbsolutePath().resolveSibling(system).normalize())
         : BuiltInSystems.file(system);
   }
@@ -155,13 +156,13 @@ public final class RoleLayout {
     try {
       content = YamlNode.read(file);
     } catch (NoSuchFileException unused) {
-      throw reference.wrong(TextFile.missing(file));
+      throw reference.error(TextFile.notFoundMessage(file));
     } catch (IOException e) {
-      throw reference.wrong(file + " cannot be read: " + e.getMessage());
+      throw reference.error(file + " cannot be read: " + e.getMessage());
     }
     if (content instanceof YamlNode.Mapping keys
         && (keys.value(ROLES).isPresent() || keys.value("services").isPresent())) {
-      throw reference.wrong(
+      throw reference.error(
           "'%s' has roles or services of its own; a role's system must have only one program"
               .formatted(reference.value()));
     }
@@ -170,7 +171,7 @@ public final class RoleLayout {
 
   private static int count(YamlNode.Text text) {
     if (!text.value().matches("[1-" + MAX_COUNT + "]")) {
-      throw text.wrong(
+      throw text.error(
           "'%s' is not a number of nodes between 1 and %d".formatted(text.value(), MAX_COUNT));
     }
     return Integer.parseInt(text.value());
@@ -180,15 +181,18 @@ public final class RoleLayout {
     if (system.value(CLIENTS).isEmpty() && roles.size() == 1) {
       return roles.values().iterator().next();
     }
-    String why = "name the role that the workload talks to: " + String.join(", ", roles.keySet());
-    return named(system.required(CLIENTS, why), roles);
+    String hint = "name the role that the workload talks to: " + String.join(", ", roles.keySet());
+    return requireRole(system.required(CLIENTS, hint), roles);
   }
 
-  private static Entry named(YamlNode.Text name, Map<String, Entry> roles) {
+  private static Entry requireRole(YamlNode.Text name, Map<String, Entry> roles) {
     Entry role = roles.get(name.value());
     if (role == null) {
-      throw name.wrong(
-          "unknown role '" + name.value() + "'" + NearestName.choice(name.value(), roles.keySet()));
+      throw name.error(
+          "unknown role '"
+              + name.value()
+              + "'"
+              + NearestName.hintWithChoices(name.value(), roles.keySet()));
     }
     return role;
   }
@@ -210,16 +214,17 @@ public final class RoleLayout {
       return;
     }
     for (YamlNode.Text name : role.keys().list(AFTER)) {
-      List<String> longer = new ArrayList<>(path);
-      longer.add(name.value());
+      List<String> extendedPath = new ArrayList<>(path);
+      extendedPath.add(name.value());
       if (path.contains(name.value())) {
-        throw name.wrong(
+        throw name.error(
             "'after' has a cycle: %s; remove one of these dependencies"
                 .formatted(
                     String.join(
-                        " -> ", longer.subList(path.indexOf(name.value()), longer.size()))));
+                        " -> ",
+                        extendedPath.subList(path.indexOf(name.value()), extendedPath.size()))));
       }
-      visit(named(name, roles), longer, ordered);
+      visit(requireRole(name, roles), extendedPath, ordered);
     }
     ordered.put(role.name(), role);
   }
@@ -247,7 +252,7 @@ public final class RoleLayout {
   Map<String, String> variables() {
     Map<String, String> variables = new LinkedHashMap<>();
     for (Entry role : roles.values()) {
-      for (String suffix : Template.OF_ROLES) {
+      for (String suffix : Template.ROLE_SUFFIXES) {
         variables.put(role.name() + suffix, String.join(",", role.nodes()));
         role.nodes().forEach(node -> variables.put(node + suffix, node));
       }
@@ -270,19 +275,20 @@ public final class RoleLayout {
    */
   YamlNode.Mapping withDefaultsOfClientRole(YamlNode.Mapping system) {
     Map<String, YamlNode.Entry> keys = new LinkedHashMap<>(clients.keys().entries());
-    if (!SystemFile.saysHowToSpeak(system)) {
+    if (!SystemFile.declaresApi(system)) {
       keys.putAll(clients.included().entries());
     }
     Map<String, YamlNode.Entry> run =
         new LinkedHashMap<>(
-            new YamlNode.Mapping(system.where(), keys).within("run", List.of()).entries());
+            new YamlNode.Mapping(system.location(), keys).childMapping("run", List.of()).entries());
     run.keySet().removeAll(List.of("nodes", "faults"));
-    if (system.value(FileRules.RULES_KEY).isPresent()) {
+    if (system.value(SystemFileRules.RULES_KEY).isPresent()) {
       run.clear(); // The included options belong to another workload.
     }
-    run.putAll(system.within("run", List.of()).entries());
+    run.putAll(system.childMapping("run", List.of()).entries());
     keys.putAll(system.entries());
-    keys.put("run", new YamlNode.Entry(system.where(), new YamlNode.Mapping(system.where(), run)));
-    return new YamlNode.Mapping(system.where(), keys);
+    keys.put(
+        "run", new YamlNode.Entry(system.location(), new YamlNode.Mapping(system.location(), run)));
+    return new YamlNode.Mapping(system.location(), keys);
   }
 }

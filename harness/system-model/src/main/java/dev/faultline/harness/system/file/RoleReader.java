@@ -7,7 +7,7 @@ import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.RoleQueries;
 import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.driver.FileRules;
+import dev.faultline.harness.system.driver.SystemFileRules;
 import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ record RoleReader(
   private static final String HEALTH = "health";
 
   /** The keys that describe how nodes run, and so belong to a role. */
-  private static final List<String> OF_NODES =
+  private static final List<String> NODE_KEYS =
       List.of(
           "image",
           "entry-point",
@@ -55,21 +55,21 @@ record RoleReader(
           SystemFile.SIMULATED_HOSTS);
 
   /** The top-level keys that the client role does not inherit. */
-  private static final List<String> OF_THE_FILE =
+  private static final List<String> FILE_LEVEL_KEYS =
       List.of(
           RoleLayout.ROLES,
           RoleLayout.CLIENTS,
-          FileSetup.KEY,
+          SetupStepDefinition.KEY,
           OPTIONS,
-          FileVariants.VARIANTS,
-          FileVariants.SNAPSHOT_AFTER,
+          VariantsReader.VARIANTS,
+          VariantsReader.SNAPSHOT_AFTER,
           "run",
           "name",
           "version",
           "description");
 
   /** The keys of a role that includes another system. */
-  private static final List<String> WITH_SYSTEM =
+  private static final List<String> INCLUDING_ROLE_KEYS =
       List.of(
           RoleLayout.SYSTEM,
           RoleLayout.COUNT,
@@ -78,27 +78,28 @@ record RoleReader(
           "environment",
           OPTIONS,
           "image",
-          FileSetup.KEY,
+          SetupStepDefinition.KEY,
           "description");
 
-  RoleSystem system() throws IOException {
+  MultiRoleSystem system() throws IOException {
     keys.entries()
         .forEach((key, entry) -> {
-          if (OF_NODES.contains(key)) {
+          if (NODE_KEYS.contains(key)) {
             throw new UserError(
-                entry.where(), "in a file with 'roles', '" + key + "' belongs to one of the roles");
+                entry.location(),
+                "in a file with 'roles', '" + key + "' belongs to one of the roles");
           }
         });
-    DescribedSystem top = topLevel();
-    List<FileRole> roles = new ArrayList<>();
+    FileDefinedSystem top = topLevel();
+    List<RoleDefinition> roles = new ArrayList<>();
     for (RoleLayout.Entry role : layout.roles()) {
-      roles.add(role.isInline() ? inline(role) : including(role));
+      roles.add(role.isInline() ? readInlineRole(role) : readIncludingRole(role));
     }
     roles.forEach(role -> requireClientPort(role, roles));
-    FileRole clients = roles.get(layout.roles().indexOf(layout.clientRole()));
-    boolean hasTopLevelDriver = !clients.entry().isInline() && SystemFile.saysHowToSpeak(keys);
-    RoleSystem system =
-        new RoleSystem(
+    RoleDefinition clients = roles.get(layout.roles().indexOf(layout.clientRole()));
+    boolean hasTopLevelDriver = !clients.entry().isInline() && SystemFile.declaresApi(keys);
+    MultiRoleSystem system =
+        new MultiRoleSystem(
             top,
             layout,
             roles,
@@ -110,18 +111,18 @@ record RoleReader(
   }
 
   /** Gives each role that a rule names a driver for that rule's query. */
-  private RoleQueries roleQueries(List<FileRole> roles) {
+  private RoleQueries roleQueries(List<RoleDefinition> roles) {
     RoleLayout.Entry clients = layout.clientRole();
     YamlNode.Mapping declaring =
         Stream.of(keys, clients.keys(), clients.included())
-            .filter(each -> each.value(FileRules.RULES_KEY).isPresent())
+            .filter(each -> each.value(SystemFileRules.RULES_KEY).isPresent())
             .findFirst()
             .orElse(keys);
     Map<String, RoleQueries.Target> targets = new LinkedHashMap<>();
-    for (FileRole role : roles) {
+    for (RoleDefinition role : roles) {
       for (String name : Iterables.concat(List.of(role.name()), role.nodes())) {
         List<String> nodes = name.equals(role.name()) ? role.nodes() : List.of(name);
-        FileRules.driverOfRole(declaring, name, role.driver())
+        SystemFileRules.driverOfRole(declaring, name, role.driver())
             .ifPresent(driver -> targets.put(name, new RoleQueries.Target(nodes, driver)));
       }
     }
@@ -129,21 +130,21 @@ record RoleReader(
   }
 
   /** Reads the top-level keys, except those that the client role takes over. */
-  private DescribedSystem topLevel() throws IOException {
+  private FileDefinedSystem topLevel() throws IOException {
     Map<String, YamlNode.Entry> top = new LinkedHashMap<>(keys.entries());
     if (layout.clientRole().isInline()) {
-      top.keySet().retainAll(OF_THE_FILE);
-    } else if (!SystemFile.saysHowToSpeak(keys) && layout.clientRole().file().isPresent()) {
-      top.keySet().removeAll(List.of(FileRules.OPERATIONS_KEY, FileRules.RULES_KEY));
+      top.keySet().retainAll(FILE_LEVEL_KEYS);
+    } else if (!SystemFile.declaresApi(keys) && layout.clientRole().file().isPresent()) {
+      top.keySet().removeAll(List.of(SystemFileRules.OPERATIONS_KEY, SystemFileRules.RULES_KEY));
     }
     top.put(PROGRAM, SystemFile.entry(keys, "none"));
-    return read(keys.where(), top, true);
+    return read(keys.location(), top, true);
   }
 
-  private FileRole inline(RoleLayout.Entry role) throws IOException {
+  private RoleDefinition readInlineRole(RoleLayout.Entry role) throws IOException {
     if (role.keys().list(PROGRAM).isEmpty() && role.keys().text("image").isEmpty()) {
       throw new UserError(
-          role.where(),
+          role.location(),
           "the role '" + role.name() + "' needs a 'program', an 'image' or a 'system'");
     }
     Map<String, YamlNode.Entry> merged = withSharedKeys(role, role.keys().entries());
@@ -151,23 +152,23 @@ record RoleReader(
     if (hasClients) {
       keys.entries()
           .forEach((key, entry) -> {
-            if (!OF_THE_FILE.contains(key) && merged.put(key, entry) != null) {
+            if (!FILE_LEVEL_KEYS.contains(key) && merged.put(key, entry) != null) {
               throw new UserError(
-                  entry.where(),
+                  entry.location(),
                   "'%s' is also set in the role '%s'; keep only one".formatted(key, role.name()));
             }
           });
     }
-    DescribedSystem system = read(role.where(), merged, !hasClients);
+    FileDefinedSystem system = read(role.location(), merged, !hasClients);
     if (!hasClients && !merged.containsKey(HEALTH) && !hasClientPort(role, system)) {
       merged.put(HEALTH, SystemFile.entry(role.keys(), "none"));
-      system = read(role.where(), merged, true);
+      system = read(role.location(), merged, true);
     }
-    return new FileRole(role, system, Optional.empty());
+    return new RoleDefinition(role, system, Optional.empty());
   }
 
-  private static boolean hasClientPort(RoleLayout.Entry role, DescribedSystem system) {
-    return role.keys().within("ports", List.of()).value("client").isPresent()
+  private static boolean hasClientPort(RoleLayout.Entry role, FileDefinedSystem system) {
+    return role.keys().childMapping("ports", List.of()).value("client").isPresent()
         || system
             .templates()
             .flatMap(template -> template.variables().stream())
@@ -177,56 +178,63 @@ record RoleReader(
   }
 
   /** Rejects the use of an address at which no node listens. */
-  private static void requireClientPort(FileRole role, List<FileRole> all) {
+  private static void requireClientPort(RoleDefinition role, List<RoleDefinition> all) {
     if (!role.entry().isInline()
-        || !(role.system() instanceof DescribedSystem system)
+        || !(role.system() instanceof FileDefinedSystem system)
         || hasClientPort(role.entry(), system)) {
       return;
     }
-    for (FileRole other : all) {
+    for (RoleDefinition other : all) {
       if (!Collections.disjoint(other.addressedNodes(), role.nodes())) {
         throw new UserError(
-            role.entry().where(),
+            role.entry().location(),
             "'%s' uses the address of '%s', which is not told where to listen; pass {client.port} to its program, or set 'ports: {client: N}' for an image"
                 .formatted(other.name(), role.name()));
       }
     }
   }
 
-  /** Returns {@code own} with the file's name, version and options, unless it overrides them. */
+  /**
+   * Returns {@code roleEntries} with the file's name, version and options, unless it overrides
+   * them.
+   */
   private Map<String, YamlNode.Entry> withSharedKeys(
-      RoleLayout.Entry role, Map<String, YamlNode.Entry> own) {
-    Map<String, YamlNode.Entry> merged = new LinkedHashMap<>(own);
+      RoleLayout.Entry role, Map<String, YamlNode.Entry> roleEntries) {
+    Map<String, YamlNode.Entry> merged = new LinkedHashMap<>(roleEntries);
     merged.put("name", SystemFile.entry(role.keys(), role.name()));
     Optional.ofNullable(keys.entries().get("version"))
         .ifPresent(shared -> merged.putIfAbsent("version", shared));
     Map<String, YamlNode.Entry> options =
-        new LinkedHashMap<>(keys.within(OPTIONS, List.of()).entries());
-    options.putAll(new YamlNode.Mapping(role.where(), own).within(OPTIONS, List.of()).entries());
+        new LinkedHashMap<>(keys.childMapping(OPTIONS, List.of()).entries());
+    options.putAll(
+        new YamlNode.Mapping(role.location(), roleEntries)
+            .childMapping(OPTIONS, List.of())
+            .entries());
     merged.put(
-        OPTIONS, new YamlNode.Entry(role.where(), new YamlNode.Mapping(role.where(), options)));
+        OPTIONS,
+        new YamlNode.Entry(role.location(), new YamlNode.Mapping(role.location(), options)));
     return merged;
   }
 
-  private FileRole including(RoleLayout.Entry role) throws IOException {
+  private RoleDefinition readIncludingRole(RoleLayout.Entry role) throws IOException {
     role.keys()
         .entries()
         .forEach((key, entry) -> {
-          if (!WITH_SYSTEM.contains(key)) {
+          if (!INCLUDING_ROLE_KEYS.contains(key)) {
             throw new UserError(
-                entry.where(),
+                entry.location(),
                 "'%s' cannot be combined with 'system'; to change it, copy that system's file and include the copy"
                     .formatted(key));
           }
         });
-    SystemUnderTest system = role.file().isPresent() ? includedFile(role) : registered(role);
-    Map<String, YamlNode.Entry> own = new LinkedHashMap<>(role.keys().entries());
-    own.keySet().removeAll(List.of(OPTIONS, "image"));
-    own.put(PROGRAM, SystemFile.entry(role.keys(), role.name()));
+    SystemUnderTest system = role.file().isPresent() ? includedFile(role) : registeredSystem(role);
+    Map<String, YamlNode.Entry> roleEntries = new LinkedHashMap<>(role.keys().entries());
+    roleEntries.keySet().removeAll(List.of(OPTIONS, "image"));
+    roleEntries.put(PROGRAM, SystemFile.entry(role.keys(), role.name()));
     Optional.ofNullable(role.included().entries().get("ports"))
-        .ifPresent(ports -> own.put("ports", ports));
-    return new FileRole(
-        role, system, Optional.of(read(role.where(), withSharedKeys(role, own), true)));
+        .ifPresent(ports -> roleEntries.put("ports", ports));
+    return new RoleDefinition(
+        role, system, Optional.of(read(role.location(), withSharedKeys(role, roleEntries), true)));
   }
 
   private SystemUnderTest includedFile(RoleLayout.Entry role) throws IOException {
@@ -234,18 +242,19 @@ record RoleReader(
     role.keys().list("arguments").forEach(argument -> settings.add(argument.value()));
     settings.addAll(arguments);
     Map<String, YamlNode.Entry> included = new LinkedHashMap<>(role.included().entries());
-    if (role.equals(layout.clientRole()) && !SystemFile.saysHowToSpeak(keys)) {
+    if (role.equals(layout.clientRole()) && !SystemFile.declaresApi(keys)) {
       included.putAll(
           Maps.filterKeys(
-              keys.entries(), List.of(FileRules.OPERATIONS_KEY, FileRules.RULES_KEY)::contains));
-    } else if (!SystemFile.saysHowToSpeak(role.included())) {
-      included.put("api", SystemFile.entry(role.keys(), FileDriver.NONE));
+              keys.entries(),
+              List.of(SystemFileRules.OPERATIONS_KEY, SystemFileRules.RULES_KEY)::contains));
+    } else if (!SystemFile.declaresApi(role.included())) {
+      included.put("api", SystemFile.entry(role.keys(), DriverFactory.NONE));
     }
     String name = role.keys().text(RoleLayout.SYSTEM).orElseThrow().value();
     return new SystemReader(
             role.file().orElseThrow(),
-            new YamlNode.Mapping(role.included().where(), included),
-            SystemFile.isNamedBy(name) ? Optional.empty() : BuiltInSystems.version(name),
+            new YamlNode.Mapping(role.included().location(), included),
+            SystemFile.isFilePath(name) ? Optional.empty() : BuiltInSystems.version(name),
             settings,
             loader,
             layout.variables())
@@ -254,31 +263,31 @@ record RoleReader(
 
   /** Returns the role's values for the options of its system, as {@code NAME=VALUE}. */
   private static List<String> optionValues(RoleLayout.Entry role) {
-    Set<String> known = role.included().within(OPTIONS, List.of()).entries().keySet();
+    Set<String> known = role.included().childMapping(OPTIONS, List.of()).entries().keySet();
     List<String> values = new ArrayList<>();
     role.keys()
-        .within(OPTIONS, List.of())
+        .childMapping(OPTIONS, List.of())
         .texts()
         .forEach((option, value) -> {
           if (!known.contains(option)) {
-            throw value.wrong(
+            throw value.error(
                 "the role's system has no option '"
                     + option
                     + "'"
-                    + NearestName.choice(option, known));
+                    + NearestName.hintWithChoices(option, known));
           }
           values.add(option + "=" + value.value());
         });
     return values;
   }
 
-  private SystemUnderTest registered(RoleLayout.Entry role) {
+  private SystemUnderTest registeredSystem(RoleLayout.Entry role) {
     var unused = optionValues(role);
     YamlNode.Text name = role.keys().text(RoleLayout.SYSTEM).orElseThrow();
     try {
-      return Systems.in(loader).named(name.value());
+      return Systems.discover(loader).named(name.value());
     } catch (IllegalArgumentException e) {
-      throw name.wrong(String.valueOf(e.getMessage()));
+      throw name.error(String.valueOf(e.getMessage()));
     }
   }
 
@@ -287,13 +296,14 @@ record RoleReader(
    *
    * @param apiIsOptional whether the system has no driver unless it specifies one
    */
-  private DescribedSystem read(
-      String where, Map<String, YamlNode.Entry> entries, boolean apiIsOptional) throws IOException {
+  private FileDefinedSystem read(
+      String location, Map<String, YamlNode.Entry> entries, boolean apiIsOptional)
+      throws IOException {
     Map<String, YamlNode.Entry> all = new LinkedHashMap<>(entries);
-    YamlNode.Mapping mapping = new YamlNode.Mapping(where, all);
+    YamlNode.Mapping mapping = new YamlNode.Mapping(location, all);
     all.putIfAbsent("peers", SystemFile.entry(mapping, PeerRouting.DIRECT.word()));
-    if (apiIsOptional && !SystemFile.saysHowToSpeak(mapping)) {
-      all.put("api", SystemFile.entry(mapping, FileDriver.NONE));
+    if (apiIsOptional && !SystemFile.declaresApi(mapping)) {
+      all.put("api", SystemFile.entry(mapping, DriverFactory.NONE));
     }
     return new SystemReader(file, mapping, version, arguments, loader, layout.variables()).system();
   }

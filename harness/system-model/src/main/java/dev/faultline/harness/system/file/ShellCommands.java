@@ -95,9 +95,9 @@ final class ShellCommands {
    * @param inPlace whether to quote values where they stand instead of using variables
    */
   private static String quoteValues(ShellWord script, boolean inPlace) {
-    String shown = script.toString();
+    String scriptText = script.toString();
     ShellParser parsed = new ShellParser(script);
-    parsed.commands.forEach(command -> quoteForSecondShell(command, shown));
+    parsed.commands.forEach(command -> quoteForSecondShell(command, scriptText));
     Map<String, String> variables = new LinkedHashMap<>();
     for (Value value : script.values()) {
       Context context = parsed.contexts.getOrDefault(value, Context.UNQUOTABLE);
@@ -107,7 +107,8 @@ final class ShellCommands {
       }
       boolean isVerbatim = inPlace || context == Context.LITERAL_DOCUMENT;
       if (isVerbatim && parsed.inBackticks.contains(value)) {
-        throw refusal(shown, value, "in these backticks", "Use $(...) instead of backticks.");
+        throw unquotableError(
+            scriptText, value, "in these backticks", "Use $(...) instead of backticks.");
       }
       String name =
           isVerbatim
@@ -123,23 +124,24 @@ final class ShellCommands {
             case HERE_DOCUMENT -> inPlace ? value.text.replaceAll("[$`\\\\]", "\\\\$0") : expansion;
             case LITERAL_DOCUMENT -> value.text;
             case COMMENT -> "";
-            case ARITHMETIC -> throw refusal(shown, value, "in arithmetic", "Use a number.");
+            case ARITHMETIC ->
+                throw unquotableError(scriptText, value, "in arithmetic", "Use a number.");
             case UNQUOTABLE ->
-                throw refusal(
-                    shown,
+                throw unquotableError(
+                    scriptText,
                     value,
                     "after \\ or $, in $'...' or in a here-document's delimiter",
                     "Move the variable out of there.");
           };
     }
-    parsed.documents.forEach(document -> requireIntact(document, shown));
+    parsed.documents.forEach(document -> requireIntact(document, scriptText));
     StringBuilder assignments = new StringBuilder();
     variables.forEach((value, name) -> assignments.append(name + "=" + quoted(value) + "; "));
     return assignments.toString();
   }
 
   /** The rest of a here-document would be executed if a value ended it early. */
-  private static void requireIntact(ShellParser.Document document, String script) {
+  private static void requireIntact(ShellParser.HereDocument document, String script) {
     ShellWord body = document.body();
     if (!body.values().isEmpty() && body.toString().lines().anyMatch(document::endsAt)) {
       throw new UserError(
@@ -149,7 +151,7 @@ final class ShellCommands {
     }
   }
 
-  private static void quoteForSecondShell(Command command, String shown) {
+  private static void quoteForSecondShell(Command command, String scriptText) {
     boolean readsScript = readsScriptFromInput(command.words);
     List<ShellWord> script = scriptIn(command.words);
     if (!script.isEmpty()) {
@@ -163,7 +165,8 @@ final class ShellCommands {
     if (source != null && !source.words.isEmpty() && name(source.words, 0).matches("echo|printf")) {
       for (Value value : ShellWord.joined(source.words).values()) {
         if (!isPlain(value)) {
-          throw refusal(shown, value, "in text that is piped into a shell", "Use sh -c instead.");
+          throw unquotableError(
+              scriptText, value, "in text that is piped into a shell", "Use sh -c instead.");
         }
       }
     }
@@ -245,10 +248,11 @@ final class ShellCommands {
     return "'" + text.replace("'", "'\\''") + "'";
   }
 
-  private static UserError refusal(String script, Value value, String place, String remedy) {
+  private static UserError unquotableError(
+      String script, Value value, String contextDescription, String remedy) {
     return new UserError(
         "shell command '" + script + "'",
         "the value '%s' has special characters that cannot be quoted %s. %s"
-            .formatted(value.original, place, remedy));
+            .formatted(value.original, contextDescription, remedy));
   }
 }

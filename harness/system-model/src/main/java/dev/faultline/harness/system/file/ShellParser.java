@@ -42,7 +42,7 @@ final class ShellParser {
   }
 
   /** A here-document, whose {@code body} begins after the next newline. */
-  record Document(String delimiter, boolean isQuoted, boolean stripsTabs, ShellWord body) {
+  record HereDocument(String delimiter, boolean isQuoted, boolean stripsTabs, ShellWord body) {
 
     boolean endsAt(String line) {
       return (stripsTabs ? line.replaceFirst("^\t+", "") : line).equals(delimiter);
@@ -55,7 +55,7 @@ final class ShellParser {
 
   final Map<Value, Context> contexts = new LinkedHashMap<>();
   final List<Command> commands = new ArrayList<>();
-  final List<Document> documents = new ArrayList<>();
+  final List<HereDocument> documents = new ArrayList<>();
 
   /** Values in backticks, where the shell removes one level of backslashes before it parses. */
   final Set<Value> inBackticks = new HashSet<>();
@@ -68,7 +68,7 @@ final class ShellParser {
   private final class Scanner {
 
     private final ShellWord source;
-    private final List<Document> pending = new ArrayList<>();
+    private final List<HereDocument> pending = new ArrayList<>();
     private int at;
 
     Scanner(ShellWord source) {
@@ -94,7 +94,7 @@ final class ShellParser {
     }
 
     /** Moves the next character or value into {@code word}. */
-    private void take(ShellWord word, Context context) {
+    private void consume(ShellWord word, Context context) {
       if (hasMore()) {
         Value value = source.valueAt(at);
         if (value != null) {
@@ -115,7 +115,7 @@ final class ShellParser {
         }
         if (isAt("#")) {
           while (hasMore() && !isAt("\n")) {
-            take(new ShellWord(), Context.COMMENT);
+            consume(new ShellWord(), Context.COMMENT);
           }
         } else if (skip("((")) {
           arithmetic();
@@ -171,18 +171,18 @@ final class ShellParser {
       } else if (isDocument) {
         word.values().forEach(value -> contexts.put(value, Context.UNQUOTABLE));
         boolean isQuoted = word.length() != at - start;
-        pending.add(new Document(word.toString(), isQuoted, stripsTabs, new ShellWord()));
+        pending.add(new HereDocument(word.toString(), isQuoted, stripsTabs, new ShellWord()));
         command.input.add(pending.getLast().body());
       }
     }
 
     private void documentBodies() {
-      for (Document document : pending) {
+      for (HereDocument document : pending) {
         ShellWord lines = new ShellWord();
         while (hasMore()) {
           ShellWord line = new ShellWord();
           while (hasMore() && !skip("\n")) {
-            take(line, Context.LITERAL_DOCUMENT);
+            consume(line, Context.LITERAL_DOCUMENT);
           }
           if (line.values().isEmpty() && document.endsAt(line.toString())) {
             break;
@@ -192,7 +192,7 @@ final class ShellParser {
         if (document.isQuoted()) {
           document.body().add(lines, 0, lines.length());
         } else {
-          new Scanner(lines).expanded(document.body(), Context.HERE_DOCUMENT, "");
+          new Scanner(lines).readExpandable(document.body(), Context.HERE_DOCUMENT, "");
         }
         documents.add(document);
       }
@@ -205,42 +205,43 @@ final class ShellParser {
       return word;
     }
 
-    private void unquoted(ShellWord word, String ends) {
-      while (hasMore() && !isAt(ends)) {
+    private void unquoted(ShellWord word, String terminators) {
+      while (hasMore() && !isAt(terminators)) {
         if (skip("'")) {
           while (hasMore() && !skip("'")) {
-            take(word, Context.SINGLE_QUOTES);
+            consume(word, Context.SINGLE_QUOTES);
           }
         } else if (skip("$'")) {
           while (hasMore() && !skip("'")) {
             skip("\\");
-            take(word, Context.UNQUOTABLE);
+            consume(word, Context.UNQUOTABLE);
           }
         } else if (skip("\"")) {
-          expanded(word, Context.DOUBLE_QUOTES, "\"");
+          readExpandable(word, Context.DOUBLE_QUOTES, "\"");
           skip("\"");
         } else if (skip("\\")) {
           if (!skip("\n")) {
-            take(word, Context.UNQUOTABLE);
+            consume(word, Context.UNQUOTABLE);
           }
         } else if (!expansion(word, false)) {
-          take(word, Context.UNQUOTED);
+          consume(word, Context.UNQUOTED);
         }
       }
     }
 
     /**
-     * Reads text in which only expansions and backslashes are special, up to one of {@code ends}.
+     * Reads text in which only expansions and backslashes are special, up to one of {@code
+     * terminators}.
      */
-    void expanded(ShellWord word, Context context, String ends) {
-      while (hasMore() && !isAt(ends)) {
+    void readExpandable(ShellWord word, Context context, String terminators) {
+      while (hasMore() && !isAt(terminators)) {
         if (skip("\\")) {
           if (!skip("\n")) {
-            word.addLiteral(isAt("$`\\" + ends) ? "" : "\\");
-            take(word, Context.UNQUOTABLE);
+            word.addLiteral(isAt("$`\\" + terminators) ? "" : "\\");
+            consume(word, Context.UNQUOTABLE);
           }
         } else if (!expansion(word, true)) {
-          take(word, context);
+          consume(word, context);
         }
       }
     }
@@ -259,7 +260,7 @@ final class ShellParser {
         backticks(isQuoted);
       } else if (skip("$")) {
         if (source.valueAt(at) != null || isAt("$")) {
-          take(word, Context.UNQUOTABLE);
+          consume(word, Context.UNQUOTABLE);
         }
       } else {
         return false;
@@ -274,11 +275,11 @@ final class ShellParser {
         if (!isQuoted) {
           unquoted(ignored, "}");
         } else if (skip("\"")) {
-          expanded(ignored, Context.DOUBLE_QUOTES, "\"");
+          readExpandable(ignored, Context.DOUBLE_QUOTES, "\"");
           skip("\"");
         } else {
           // Even in double quotes, a pattern such as ${path#PREFIX} needs quotes of its own.
-          expanded(ignored, Context.UNQUOTED, "}\"");
+          readExpandable(ignored, Context.UNQUOTED, "}\"");
         }
       }
     }
@@ -288,7 +289,7 @@ final class ShellParser {
       for (int depth = 2; hasMore() && depth > 0; ) {
         if (!expansion(ignored, true)) {
           depth += isAt("(") ? 1 : isAt(")") ? -1 : 0;
-          take(ignored, Context.ARITHMETIC);
+          consume(ignored, Context.ARITHMETIC);
         }
       }
     }
@@ -299,7 +300,7 @@ final class ShellParser {
         if (skip("\\") && !isAt(isQuoted ? "$`\\\"" : "$`\\")) {
           script.addLiteral("\\");
         }
-        take(script, Context.UNQUOTABLE);
+        consume(script, Context.UNQUOTABLE);
       }
       inBackticks.addAll(script.values());
       new Scanner(script).commands(false);

@@ -7,7 +7,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.driver.FileRules;
+import dev.faultline.harness.system.driver.SystemFileRules;
 import dev.faultline.workloads.rules.RulesWorkload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,26 +50,26 @@ public final class SystemFile {
           "clock",
           "members",
           SIMULATED_AS,
-          FileVariants.VARIANTS,
-          FileVariants.PROBE,
-          FileVariants.SNAPSHOT_AFTER,
+          VariantsReader.VARIANTS,
+          VariantsReader.PROBE,
+          VariantsReader.SNAPSHOT_AFTER,
           SIMULATED_HOSTS,
           SIMULATED_INIT,
           RoleLayout.ROLES,
           RoleLayout.CLIENTS,
-          FileSetup.KEY,
+          SetupStepDefinition.KEY,
           "faults",
-          FileMaintenance.KEY,
+          MaintenanceReader.KEY,
           "api",
           "http",
           "jdbc",
-          FileRules.OPERATIONS_KEY,
-          FileRules.RULES_KEY,
+          SystemFileRules.OPERATIONS_KEY,
+          SystemFileRules.RULES_KEY,
           "libraries",
           "client");
 
   /** The keys that do not concern how nodes are started. */
-  private static final List<String> OF_SPEAKING =
+  private static final List<String> CLIENT_KEYS =
       List.of(
           "description",
           "version",
@@ -77,21 +77,21 @@ public final class SystemFile {
           "options",
           "ports",
           "health",
-          FileSetup.KEY,
+          SetupStepDefinition.KEY,
           "faults",
-          FileMaintenance.KEY,
+          MaintenanceReader.KEY,
           "api",
           "http",
           "jdbc",
-          FileRules.OPERATIONS_KEY,
-          FileRules.RULES_KEY,
+          SystemFileRules.OPERATIONS_KEY,
+          SystemFileRules.RULES_KEY,
           "libraries",
           "client");
 
   private SystemFile() {}
 
   /** Returns whether the user-supplied {@code system} is a file path rather than a system name. */
-  public static boolean isNamedBy(String system) {
+  public static boolean isFilePath(String system) {
     return system.matches("(?is).*\\.ya?ml");
   }
 
@@ -127,7 +127,7 @@ public final class SystemFile {
   /**
    * Reads a system file that is a resource next to this class. It must not refer to other files.
    */
-  static SystemUnderTest ofJar(String name) {
+  static SystemUnderTest fromResource(String name) {
     Path file = Path.of(name);
     try {
       String text = Resources.toString(Resources.getResource(SystemFile.class, name), UTF_8);
@@ -147,19 +147,19 @@ public final class SystemFile {
    * @param declaration the embedded keys, such as {@code api}, {@code ports} and {@code health}. If
    *     none specifies an API, Faultline has no client for the system
    */
-  public static DeclaredSystem spokenTo(
+  public static DeclaredSystem fromEmbeddedKeys(
       Path file, String name, YamlNode.Mapping declaration, ClassLoader loader) throws IOException {
     Map<String, YamlNode.Entry> keys =
-        new LinkedHashMap<>(declaration.mapping("'x-faultline'", OF_SPEAKING).entries());
+        new LinkedHashMap<>(declaration.mapping("'x-faultline'", CLIENT_KEYS).entries());
     keys.put("name", entry(declaration, name));
     keys.put("image", entry(declaration, name));
     keys.put("peers", entry(declaration, PeerRouting.DIRECT.word()));
-    if (!saysHowToSpeak(declaration)) {
-      keys.put("api", entry(declaration, FileDriver.NONE));
+    if (!declaresApi(declaration)) {
+      keys.put("api", entry(declaration, DriverFactory.NONE));
     }
     return new SystemReader(
             file,
-            new YamlNode.Mapping(declaration.where(), keys),
+            new YamlNode.Mapping(declaration.location(), keys),
             Optional.empty(),
             List.of(),
             loader,
@@ -168,27 +168,27 @@ public final class SystemFile {
   }
 
   /** Returns whether the system file keys {@code declaration} specify an API. */
-  public static boolean saysHowToSpeak(YamlNode.Mapping declaration) {
-    return FileDriver.isDeclaredIn(declaration);
+  public static boolean declaresApi(YamlNode.Mapping declaration) {
+    return DriverFactory.isDeclaredIn(declaration);
   }
 
   /**
    * Returns the default scenario options for the system in {@code file}: those implied by the rest
    * of the file, overridden by its {@code run} section.
    */
-  public static Optional<YamlNode> run(Path file) throws IOException {
+  public static Optional<YamlNode> runDefaults(Path file) throws IOException {
     if (!(YamlNode.read(file) instanceof YamlNode.Mapping system)) {
       return Optional.empty();
     }
     Optional<RoleLayout> layout = RoleLayout.of(file, system);
-    return run(layout.isPresent() ? layout.get().withDefaultsOfClientRole(system) : system);
+    return runDefaults(layout.isPresent() ? layout.get().withDefaultsOfClientRole(system) : system);
   }
 
   /** Returns the default scenario options for an already parsed system file. */
-  public static Optional<YamlNode> run(YamlNode.Mapping system) {
+  public static Optional<YamlNode> runDefaults(YamlNode.Mapping system) {
     Optional<YamlNode> declaration = system.value("run");
     Map<String, YamlNode.Entry> entries = new LinkedHashMap<>();
-    if (system.value(FileRules.RULES_KEY).isPresent()) {
+    if (system.value(SystemFileRules.RULES_KEY).isPresent()) {
       entries.put("workload", entry(system, RulesWorkload.NAME));
     } else if (Stream.of("http", "jdbc").anyMatch(api -> lacksCas(system, api))) {
       entries.put("cas", entry(system, "0"));
@@ -199,7 +199,7 @@ public final class SystemFile {
     if (declaration.isPresent()) {
       entries.putAll(run.entries());
     }
-    return Optional.of(new YamlNode.Mapping(run.where(), entries));
+    return Optional.of(new YamlNode.Mapping(run.location(), entries));
   }
 
   private static boolean lacksCas(YamlNode.Mapping system, String api) {
@@ -209,7 +209,7 @@ public final class SystemFile {
   }
 
   static YamlNode.Entry entry(YamlNode.Mapping system, String value) {
-    return new YamlNode.Entry(system.where(), new YamlNode.Text(system.where(), value));
+    return new YamlNode.Entry(system.location(), new YamlNode.Text(system.location(), value));
   }
 
   /**

@@ -8,7 +8,7 @@ import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.ProgramKind;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.Timekeeping;
-import dev.faultline.harness.system.driver.FileRules;
+import dev.faultline.harness.system.driver.SystemFileRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -20,15 +20,15 @@ import java.util.stream.Stream;
 /** Builds a system from a parsed system file, and rejects inconsistent settings. */
 final class SystemReader {
 
-  private static final String STANDARD_DATA = "/data";
+  private static final String DEFAULT_DATA_DIRECTORY = "/data";
 
   private final Path file;
   private final Path directory;
   private final YamlNode.Mapping keys;
-  private final FilePorts ports;
+  private final PortSettings ports;
 
   /** The template variables that have the same value for all nodes. */
-  private final Map<String, String> known = new LinkedHashMap<>();
+  private final Map<String, String> constants = new LinkedHashMap<>();
 
   /** The values of the file's options. */
   private final Map<String, String> options = new LinkedHashMap<>();
@@ -36,11 +36,11 @@ final class SystemReader {
   /** The names of the file's roles and of their nodes. */
   private final List<String> roleNames;
 
-  private final FileDriver clients;
+  private final DriverFactory driverFactory;
   private final String name;
   private final Optional<ContainerImage> image;
   private final PeerRouting routing;
-  private final FileTemplates templates;
+  private final TemplateParser templates;
 
   /**
    * Creates a reader for {@code file}, which was parsed into {@code keys}. The other parameters are
@@ -56,35 +56,38 @@ final class SystemReader {
       ClassLoader loader,
       Map<String, String> roles)
       throws IOException {
-    known.putAll(roles);
+    constants.putAll(roles);
     this.roleNames =
         roles.keySet().stream().map(variable -> variable.split("\\.", 2)[0]).distinct().toList();
     this.file = file;
     this.directory =
         Optional.ofNullable(file.toAbsolutePath().normalize().getParent()).orElse(Path.of("/"));
     this.keys = keys;
-    this.ports = FilePorts.read(keys);
-    for (String port : ports.more().keySet()) {
-      known.put(port + ".port", "");
+    this.ports = PortSettings.read(keys);
+    for (String port : ports.extraPorts().keySet()) {
+      constants.put(port + ".port", "");
     }
-    known.put(Template.HERE, directory.toString());
-    known.put(Template.JAVA, Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    Optional<YamlNode.Text> standard = keys.text("version");
-    if (standard.isEmpty() && version.isPresent()) {
-      throw keys.wrong("cannot select a version of this system: its file has no 'version' key");
+    constants.put(Template.HERE, directory.toString());
+    constants.put(
+        Template.JAVA, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    Optional<YamlNode.Text> defaultVersion = keys.text("version");
+    if (defaultVersion.isEmpty() && version.isPresent()) {
+      throw keys.error("cannot select a version of this system: its file has no 'version' key");
     }
-    standard.ifPresent(own -> known.put(Template.VERSION, version.orElse(own.value())));
+    defaultVersion.ifPresent(
+        declared -> constants.put(Template.VERSION, version.orElse(declared.value())));
     readOptions(arguments);
-    this.clients =
-        FileDriver.prepare(keys, directory, known.getOrDefault(Template.VERSION, ""), loader);
-    known.putAll(clients.variables());
+    this.driverFactory =
+        DriverFactory.prepare(
+            keys, directory, constants.getOrDefault(Template.VERSION, ""), loader);
+    constants.putAll(driverFactory.variables());
     this.name = name();
     this.image = image();
     if (image.isEmpty() && keys.list("program").isEmpty()) {
-      throw keys.wrong("a system needs an 'image' or a 'program', or both");
+      throw keys.error("a system needs an 'image' or a 'program', or both");
     }
     this.routing = routing();
-    this.templates = new FileTemplates(known, routing, ports.hasMetrics());
+    this.templates = new TemplateParser(constants, routing, ports.hasMetrics());
   }
 
   /**
@@ -93,12 +96,12 @@ final class SystemReader {
    */
   private void readOptions(List<String> arguments) {
     for (Map.Entry<String, YamlNode.Text> option :
-        keys.within("options", List.of()).texts().entrySet()) {
+        keys.childMapping("options", List.of()).texts().entrySet()) {
       String name = option.getKey();
-      if (!name.matches("[a-z][a-z-]*") || Template.names().contains(name)) {
+      if (!name.matches("[a-z][a-z-]*") || Template.builtInNames().contains(name)) {
         throw option
             .getValue()
-            .wrong(
+            .error(
                 "'"
                     + name
                     + "' is not a valid option name; use lowercase letters and hyphens, and avoid the names of built-in variables");
@@ -111,13 +114,13 @@ final class SystemReader {
               .map(argument -> argument.substring(name.length() + 1))
               .orElse(option.getValue().value()));
     }
-    known.putAll(options);
+    constants.putAll(options);
   }
 
   private String name() {
     YamlNode.Text configured = keys.required("name", "give the system a name");
     if (!configured.value().matches("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}._-]*")) {
-      throw configured.wrong(
+      throw configured.error(
           "'"
               + configured.value()
               + "' is not a valid system name; use letters, digits, dots, underscores and hyphens");
@@ -125,64 +128,65 @@ final class SystemReader {
     return configured.value();
   }
 
-  DescribedSystem system() {
+  FileDefinedSystem system() {
     if ((routing == PeerRouting.ADDRESSES || routing == PeerRouting.SOCKS)
-        && !ports.more().isEmpty()) {
-      throw keys.wrong(
+        && !ports.extraPorts().isEmpty()) {
+      throw keys.error(
           "with 'peers: addresses' or 'peers: socks', network faults affect only the port 'peer'; for additional 'ports', use 'peers: java', 'peers: names' or 'peers: direct'");
     }
     if (image.isPresent() && keys.value("files").isPresent()) {
-      throw keys.wrong("'files' cannot be combined with 'image'; put the files into the image");
+      throw keys.error("'files' cannot be combined with 'image'; put the files into the image");
     }
-    DescribedSystem.Words words = nodeWords(keys);
-    refuseTlsFiles(words);
-    refuseFilesOutsideData();
-    Map<String, Template> files = templates.within(keys, "files");
+    FileDefinedSystem.LaunchTemplate launch = launchTemplate(keys);
+    rejectTlsVariables(launch);
+    rejectFilesOutsideData();
+    Map<String, Template> files = templates.parseMapping(keys, "files");
     if (routing == PeerRouting.SOCKS) {
-      checkSocksIsUsed(words, files);
+      checkSocksIsUsed(launch, files);
     }
-    FileRules rules = FileRules.read(keys, roleNames);
-    SystemDriver driver = clients.read(file, keys, rules, options);
+    SystemFileRules rules = SystemFileRules.read(keys, roleNames);
+    SystemDriver driver = driverFactory.read(file, keys, rules, options);
     List<Template> program =
-        templates.ofProgram(FileTemplates.located(keys.list("program")), List.of());
-    return new DescribedSystem(
+        templates.parseCommand(TemplateParser.resolveExecutable(keys.list("program")), List.of());
+    return new FileDefinedSystem(
         name,
         keys.text("description").map(YamlNode.Text::value).orElse("described in " + file),
-        Optional.ofNullable(known.get(Template.VERSION)),
+        Optional.ofNullable(constants.get(Template.VERSION)),
         image,
         program,
-        words,
+        launch,
         options.keySet(),
         files,
-        ports.more(),
+        ports.extraPorts(),
         routing,
         ports.hasMetrics(),
-        lifeSign("health"),
-        lifeSign("peer-health"),
+        healthCheck("health"),
+        healthCheck("peer-health"),
         driver,
-        rules.ifAny(),
+        rules.optionalWorkload(),
         tls(),
         timekeeping(),
         members(driver),
         simulatedAs(),
-        templates.ofProgram(FileTemplates.located(keys.list(SystemFile.SIMULATED_INIT)), List.of()),
-        FileVariants.read(keys, options.keySet()),
-        FileMaintenance.all(keys, templates, directory, driver),
+        templates.parseCommand(
+            TemplateParser.resolveExecutable(keys.list(SystemFile.SIMULATED_INIT)), List.of()),
+        VariantsReader.read(keys, options.keySet()),
+        MaintenanceReader.readAll(keys, templates, directory, driver),
         ports.simulatedHosts(
             keys,
             Iterables.concat(
-                program, words.arguments(), words.environment().values(), files.values())),
-        FileFault.all(keys, templates, directory),
-        FileSetup.all(keys, templates, directory),
-        keys.where());
+                program, launch.arguments(), launch.environment().values(), files.values())),
+        FileDefinedFault.readAll(keys, templates, directory),
+        SetupStepDefinition.readAll(keys, templates, directory),
+        keys.location());
   }
 
-  private void refuseFilesOutsideData() {
-    keys.within("files", List.of())
+  private void rejectFilesOutsideData() {
+    keys.childMapping("files", List.of())
         .texts()
         .forEach((path, content) -> {
           if (path.startsWith("/") || Path.of(path).normalize().startsWith("..")) {
-            throw content.wrong(
+            throw content.error(
                 "'%s' is outside the node's data directory; use a relative path without '..'"
                     .formatted(path));
           }
@@ -196,19 +200,20 @@ final class SystemReader {
         : Optional.of(configured.get().choice(List.of(ProgramKind.values()), ProgramKind::word));
   }
 
-  private Optional<MemberCommands.Words> members(SystemDriver driver) {
+  private Optional<MemberCommands.Templates> members(SystemDriver driver) {
     if (keys.value("members").isEmpty()) {
       return Optional.empty();
     }
     YamlNode.Mapping members =
-        keys.within("members", List.of("arguments", "list", "listed", "remove", "add", "promote"));
+        keys.childMapping(
+            "members", List.of("arguments", "list", "listed", "remove", "add", "promote"));
     List<Template> list = command(members, "list");
     List<Template> remove = command(members, "remove");
     if (list.isEmpty() != remove.isEmpty()) {
-      throw members.wrong("'list' and 'remove' must be specified together");
+      throw members.error("'list' and 'remove' must be specified together");
     }
     if (list.isEmpty() && !driver.changesMembers()) {
-      throw members.wrong(
+      throw members.error(
           "this system's driver cannot change the membership; specify 'list', 'listed', 'remove' and 'promote'");
     }
     YamlNode.Text listed =
@@ -216,19 +221,20 @@ final class SystemReader {
             ? new YamlNode.Text("", "")
             : members.required("listed", "give the text that 'list' prints for a member");
     return Optional.of(
-        new MemberCommands.Words(
+        new MemberCommands.Templates(
             list,
-            templates.of(listed),
+            templates.parse(listed),
             remove,
             command(members, "add"),
             command(members, "promote"),
-            templates.all(members.list("arguments"))));
+            templates.parseAll(members.list("arguments"))));
   }
 
   /** Parses a membership command, whose executable is located in the same way as a node's. */
   private List<Template> command(YamlNode.Mapping members, String key) {
-    return templates.ofProgram(
-        FileTemplates.located(members.list(key)), List.of(MemberCommands.THROUGH));
+    return templates.parseCommand(
+        TemplateParser.resolveExecutable(members.list(key)),
+        List.of(MemberCommands.THROUGH_VARIABLE));
   }
 
   private Timekeeping timekeeping() {
@@ -238,33 +244,34 @@ final class SystemReader {
         : configured.get().choice(List.of(Timekeeping.values()), Timekeeping::word);
   }
 
-  private Optional<DescribedSystem.Words> tls() {
+  private Optional<FileDefinedSystem.LaunchTemplate> tls() {
     return keys.value("tls").isEmpty()
         ? Optional.empty()
-        : Optional.of(nodeWords(keys.within("tls", List.of("arguments", "environment"))));
+        : Optional.of(
+            launchTemplate(keys.childMapping("tls", List.of("arguments", "environment"))));
   }
 
   /**
    * Rejects TLS file variables outside the {@code tls} section, since a node without TLS has no
    * such files.
    */
-  private void refuseTlsFiles(DescribedSystem.Words words) {
+  private void rejectTlsVariables(FileDefinedSystem.LaunchTemplate launch) {
     Optional<String> file =
-        words.variables().filter(variable -> variable.startsWith(Template.TLS)).findFirst();
+        launch.variables().filter(variable -> variable.startsWith(Template.TLS)).findFirst();
     if (file.isPresent()) {
-      throw keys.wrong(
+      throw keys.error(
           "'{" + file.get() + "}' is only available in 'arguments' and 'environment' under 'tls'");
     }
   }
 
-  private DescribedSystem.Words nodeWords(YamlNode.Mapping from) {
-    return new DescribedSystem.Words(
-        templates.all(from.list("arguments")), templates.within(from, "environment"));
+  private FileDefinedSystem.LaunchTemplate launchTemplate(YamlNode.Mapping from) {
+    return new FileDefinedSystem.LaunchTemplate(
+        templates.parseAll(from.list("arguments")), templates.parseMapping(from, "environment"));
   }
 
   private Optional<ContainerImage> image() {
-    String data = keys.text("data").map(YamlNode.Text::value).orElse(STANDARD_DATA);
-    List<String> entryPoint = words("entry-point");
+    String data = keys.text("data").map(YamlNode.Text::value).orElse(DEFAULT_DATA_DIRECTORY);
+    List<String> entryPoint = stringList("entry-point");
     return keys.text("image")
         .map(image ->
             new ContainerImage(
@@ -277,7 +284,7 @@ final class SystemReader {
                 data));
   }
 
-  private List<String> words(String key) {
+  private List<String> stringList(String key) {
     return keys.list(key).stream().map(YamlNode.Text::value).toList();
   }
 
@@ -294,21 +301,23 @@ final class SystemReader {
    * network faults would have no effect. Without the listen address, a node would try to bind an
    * address that only the proxy knows.
    */
-  private void checkSocksIsUsed(DescribedSystem.Words words, Map<String, Template> files) {
-    List<String> used = words.variables().toList();
-    if (!used.contains(FileTemplates.SOCKS)) {
-      throw keys.wrong(
+  private void checkSocksIsUsed(
+      FileDefinedSystem.LaunchTemplate launch, Map<String, Template> files) {
+    List<String> used = launch.variables().toList();
+    if (!used.contains(TemplateParser.SOCKS)) {
+      throw keys.error(
           "'peers: socks' requires passing the proxy's address to the nodes; use {socks:ADDRESS} in 'arguments' or 'environment'");
     }
-    Stream<String> ofFiles = files.values().stream().flatMap(file -> file.variables().stream());
-    if (!words("program").isEmpty()
-        && Stream.concat(used.stream(), ofFiles).noneMatch(name -> name.startsWith("peer"))) {
-      throw keys.wrong(
+    Stream<String> fileVariables =
+        files.values().stream().flatMap(file -> file.variables().stream());
+    if (!stringList("program").isEmpty()
+        && Stream.concat(used.stream(), fileVariables).noneMatch(name -> name.startsWith("peer"))) {
+      throw keys.error(
           "'peers: socks' requires passing the listen address to the nodes; use {peer} in 'arguments', 'environment' or 'files'");
     }
   }
 
-  private HealthCheck lifeSign(String key) {
+  private HealthCheck healthCheck(String key) {
     Optional<YamlNode.Text> text = keys.text(key);
     if (text.isEmpty() || text.get().value().equals("tcp")) {
       return HealthCheck.TCP;
@@ -318,7 +327,7 @@ final class SystemReader {
     }
     if (!text.get().value().matches("/\\S*")) {
       throw text.get()
-          .wrong(
+          .error(
               "'"
                   + text.get().value()
                   + "' is not a valid health check; use 'tcp' or an HTTP path such as /health");

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /** The registry of systems under test on the class path and in plugins. */
 public final class Systems {
 
-  private static final Pattern PLAIN = Pattern.compile("[a-z0-9.-]*");
+  private static final Pattern LOWERCASE_NAME = Pattern.compile("[a-z0-9.-]*");
 
   private final List<SystemUnderTest> all;
 
@@ -31,23 +31,23 @@ public final class Systems {
    * @throws UserError if a system cannot be instantiated, or two have the same name
    */
   public static Systems ofClassPath() {
-    return in(Systems.class.getClassLoader());
+    return discover(Systems.class.getClassLoader());
   }
 
   /**
    * Returns the canonical spelling of {@code name} if it matches a system on the class path, and
    * otherwise returns it unchanged.
    */
-  public static String spelled(String name) {
-    return spelled(name, Systems::names);
+  public static String canonicalName(String name) {
+    return canonicalName(name, Systems::names);
   }
 
   /**
    * Returns the canonical spelling of an injected bug's name, if {@code system} is on the class
    * path.
    */
-  public static String spelledBug(String name, String system) {
-    return spelled(
+  public static String canonicalBugName(String name, String system) {
+    return canonicalName(
         name,
         systems ->
             systems.all.stream()
@@ -61,12 +61,12 @@ public final class Systems {
    * Normalizes the spelling of a name. Built-in names are lowercase, so a lowercase name is
    * returned without loading any system.
    */
-  private static String spelled(String name, Function<Systems, List<String>> names) {
-    if (PLAIN.matcher(name).matches()) {
+  private static String canonicalName(String name, Function<Systems, List<String>> names) {
+    if (LOWERCASE_NAME.matcher(name).matches()) {
       return name;
     }
     try {
-      return NearestName.spelled(name, names.apply(ofClassPath())).orElse(name);
+      return NearestName.matchNormalized(name, names.apply(ofClassPath())).orElse(name);
     } catch (UserError unused) {
       return name; // The later lookup of the system reports the error.
     }
@@ -77,7 +77,7 @@ public final class Systems {
    *
    * @throws UserError if a system cannot be instantiated, or two have the same name
    */
-  public static Systems in(ClassLoader loader) {
+  public static Systems discover(ClassLoader loader) {
     Systems systems;
     try {
       systems =
@@ -89,22 +89,22 @@ public final class Systems {
     } catch (ServiceConfigurationError | LinkageError e) {
       throw new UserError("plugin", Plugins.explain(e));
     }
-    systems.refuseNamesakes();
+    systems.rejectDuplicateNames();
     return systems;
   }
 
-  private void refuseNamesakes() {
+  private void rejectDuplicateNames() {
     for (SystemUnderTest system : all) {
-      List<SystemUnderTest> namesakes =
+      List<SystemUnderTest> duplicates =
           all.stream().filter(other -> other.name().equals(system.name())).toList();
-      if (namesakes.size() > 1) {
+      if (duplicates.size() > 1) {
         throw new UserError(
             "plugin",
-            namesakes.size()
+            duplicates.size()
                 + " systems have the same name '"
                 + system.name()
                 + "': "
-                + namesakes.stream()
+                + duplicates.stream()
                     .map(one -> one.getClass().getName())
                     .collect(Collectors.joining(", ")));
       }
@@ -129,10 +129,10 @@ public final class Systems {
   public SystemUnderTest named(String name) {
     List<String> names = names();
     int colon = name.indexOf(':');
-    Optional<String> spelled =
-        NearestName.spelled(colon < 0 ? name : name.substring(0, colon), names);
-    if (spelled.isPresent()) {
-      SystemUnderTest found = all.get(names.indexOf(spelled.get()));
+    Optional<String> canonicalName =
+        NearestName.matchNormalized(colon < 0 ? name : name.substring(0, colon), names);
+    if (canonicalName.isPresent()) {
+      SystemUnderTest found = all.get(names.indexOf(canonicalName.get()));
       if (colon < 0) {
         return found;
       }
@@ -146,7 +146,7 @@ public final class Systems {
         "unknown system '"
             + name
             + "'"
-            + NearestName.choice(name, choice)
+            + NearestName.hintWithChoices(name, choice)
             + ", or the path of a system file that ends in .yaml");
   }
 }

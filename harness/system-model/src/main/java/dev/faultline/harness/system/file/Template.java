@@ -36,11 +36,11 @@ import org.jspecify.annotations.Nullable;
  * the named list: {@code {cluster:NODE=http://ADDRESS}} becomes {@code
  * n1=http://127.0.0.1:4001,n2=http://127.0.0.1:4002}.
  *
- * @param known the variables that the system file defines, each with its value if that is the same
- *     for all nodes, and otherwise with an empty string. An address of a role has the names of the
- *     role's nodes
+ * @param fileVariables the variables that the system file defines, each with its value if that is
+ *     the same for all nodes, and otherwise with an empty string. An address of a role has the
+ *     names of the role's nodes
  */
-record Template(String text, Map<String, String> known) {
+record Template(String text, Map<String, String> fileVariables) {
 
   /**
    * The variable for the directory of the system file, which is known as soon as the file is read.
@@ -68,11 +68,11 @@ record Template(String text, Map<String, String> known) {
   /**
    * Computes each built-in variable that takes no form, unless the system file supplies its value.
    */
-  private static final Map<String, BiFunction<NodeAddresses, SystemOptions, String>> PLAIN =
-      plain();
+  private static final Map<String, BiFunction<NodeAddresses, SystemOptions, String>>
+      SCALAR_VARIABLES = scalarVariables();
 
   /** The variables that take a form. Each expands to a list of addresses. */
-  private static final List<String> REPEATED =
+  private static final List<String> LIST_VARIABLES =
       List.of("cluster", "others", "clients", "other-clients", "socks");
 
   /** Matches a doubled brace, a variable with an optional form, or an unmatched brace. */
@@ -80,19 +80,19 @@ record Template(String text, Map<String, String> known) {
       Pattern.compile("\\{\\{|}}|\\{(?<name>[^:}]*)(?<form>:[^}]*)?}|[{}]");
 
   /** Matches a possible placeholder in a form, such as {@code HOST}. */
-  private static final Pattern PLACE = Pattern.compile("\\b[A-Z]+\\b");
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\b[A-Z]+\\b");
 
-  private static final List<String> PARTS =
+  private static final List<String> PLACEHOLDER_NAMES =
       List.of("NODE", "INDEX", "ADDRESS", "HOST", "PORT", "SCHEME");
 
   /** The suffixes that turn the name of a role or node into a variable for its client address. */
-  static final List<String> OF_ROLES =
+  static final List<String> ROLE_SUFFIXES =
       List.of(".client", ".client.host", ".client.port", ".clients");
 
   /** The suffix of the variables for port numbers, including additional ports. */
   private static final String PORT = ".port";
 
-  private static Map<String, BiFunction<NodeAddresses, SystemOptions, String>> plain() {
+  private static Map<String, BiFunction<NodeAddresses, SystemOptions, String>> scalarVariables() {
     Map<String, BiFunction<NodeAddresses, SystemOptions, String>> all = new LinkedHashMap<>();
     all.put("node", (node, unused) -> node.node());
     all.put("index", (node, unused) -> index(node.node(), node));
@@ -120,8 +120,8 @@ record Template(String text, Map<String, String> known) {
   }
 
   /** Returns the names of all built-in variables. */
-  static List<String> names() {
-    return Stream.concat(PLAIN.keySet().stream(), REPEATED.stream()).toList();
+  static List<String> builtInNames() {
+    return Stream.concat(SCALAR_VARIABLES.keySet().stream(), LIST_VARIABLES.stream()).toList();
   }
 
   /**
@@ -129,46 +129,50 @@ record Template(String text, Map<String, String> known) {
    *
    * @throws UserError if it has an unmatched brace or an unknown variable
    */
-  static Template of(YamlNode.Text text, Map<String, String> known) {
+  static Template of(YamlNode.Text text, Map<String, String> fileVariables) {
     Matcher braces = BRACES.matcher(text.value());
     while (braces.find()) {
-      String wrong =
+      String error =
           switch (braces.group()) {
             case "{{", "}}" -> "";
             case "{" -> "unmatched '{'; write '{{' for a literal brace";
             case "}" -> "unmatched '}'; write '}}' for a literal brace";
-            default -> mistake(braces.group("name"), braces.group("form"), known);
+            default -> variableError(braces.group("name"), braces.group("form"), fileVariables);
           };
-      if (!wrong.isEmpty()) {
-        throw text.wrong("in '" + text.value() + "': " + wrong);
+      if (!error.isEmpty()) {
+        throw text.error("in '" + text.value() + "': " + error);
       }
     }
-    return new Template(text.value(), known);
+    return new Template(text.value(), fileVariables);
   }
 
   /** Returns an error message for an invalid variable, or an empty string if it is valid. */
-  private static String mistake(String name, @Nullable String form, Map<String, String> known) {
-    if (REPEATED.contains(name) || (known.containsKey(name) && name.endsWith(".clients"))) {
-      return form == null || form.equals(":") || form.contains("{")
+  private static String variableError(
+      String name, @Nullable String format, Map<String, String> fileVariables) {
+    if (LIST_VARIABLES.contains(name)
+        || (fileVariables.containsKey(name) && name.endsWith(".clients"))) {
+      return format == null || format.equals(":") || format.contains("{")
           ? "'{%1$s}' requires a format for each address, without braces, such as {%1$s:NODE=ADDRESS}"
               .formatted(name)
-          : mistakeInForm(form, known);
+          : formatError(format, fileVariables);
     }
-    if (!PLAIN.containsKey(name) && !known.containsKey(name)) {
+    if (!SCALAR_VARIABLES.containsKey(name) && !fileVariables.containsKey(name)) {
       List<String> all =
-          Stream.concat(names().stream(), known.keySet().stream()).distinct().toList();
+          Stream.concat(builtInNames().stream(), fileVariables.keySet().stream())
+              .distinct()
+              .toList();
       String nearest = NearestName.hint(name, all);
       List<String> addresses = all.stream().filter(each -> each.endsWith(".client")).toList();
       if (nearest.isEmpty() && !addresses.isEmpty()) {
         nearest = "; the addresses of roles and nodes are {" + String.join("}, {", addresses) + "}";
       }
       return "unknown variable '{%s}'%s"
-          .formatted(name, nearest.isEmpty() ? NearestName.choice(name, all) : nearest);
+          .formatted(name, nearest.isEmpty() ? NearestName.hintWithChoices(name, all) : nearest);
     }
-    if (form != null) {
+    if (format != null) {
       return "'{" + name + "}' does not accept a format after ':'";
     }
-    return List.of(LIBRARIES, DRIVER, VERSION).contains(name) && !known.containsKey(name)
+    return List.of(LIBRARIES, DRIVER, VERSION).contains(name) && !fileVariables.containsKey(name)
         ? "'{%s}' requires %s in this file"
             .formatted(
                 name, name.equals(DRIVER) ? "a Java source file as 'client'" : "'" + name + "'")
@@ -179,11 +183,11 @@ record Template(String text, Map<String, String> known) {
    * Returns an error message if a word in the form looks like a misspelling of a placeholder that
    * the form does not use. Other words are literal text.
    */
-  private static String mistakeInForm(String form, Map<String, String> known) {
-    List<String> words = PLACE.matcher(form).results().map(MatchResult::group).toList();
-    List<String> parts = new ArrayList<>(PARTS);
-    for (String name : known.keySet()) {
-      if (name.endsWith(PORT) && !isOfRole(name)) {
+  private static String formatError(String format, Map<String, String> fileVariables) {
+    List<String> words = PLACEHOLDER.matcher(format).results().map(MatchResult::group).toList();
+    List<String> parts = new ArrayList<>(PLACEHOLDER_NAMES);
+    for (String name : fileVariables.keySet()) {
+      if (name.endsWith(PORT) && !isRoleAddress(name)) {
         parts.add(name.substring(0, name.length() - PORT.length()).toUpperCase(Locale.ROOT));
       }
     }
@@ -204,7 +208,7 @@ record Template(String text, Map<String, String> known) {
         .matcher(text)
         .results()
         .map(braces -> braces.group("name"))
-        .filter(name -> name != null && !isSame(name))
+        .filter(name -> name != null && !isConstant(name))
         .toList();
   }
 
@@ -212,21 +216,23 @@ record Template(String text, Map<String, String> known) {
    * Returns whether a variable has the same value for all nodes. The numbers of additional ports do
    * not.
    */
-  private boolean isSame(String name) {
-    return known.containsKey(name) && !name.endsWith(PORT) && !isOfRole(name);
+  private boolean isConstant(String name) {
+    return fileVariables.containsKey(name) && !name.endsWith(PORT) && !isRoleAddress(name);
   }
 
-  private static boolean isOfRole(String name) {
-    return OF_ROLES.stream().anyMatch(name::endsWith);
+  private static boolean isRoleAddress(String name) {
+    return ROLE_SUFFIXES.stream().anyMatch(name::endsWith);
   }
 
   /** Returns the nodes whose client addresses the text refers to by their role or name. */
   Stream<String> addressedNodes() {
-    return variables().stream().filter(Template::isOfRole).flatMap(name -> nodesOf(name).stream());
+    return variables().stream()
+        .filter(Template::isRoleAddress)
+        .flatMap(name -> nodesOf(name).stream());
   }
 
   private List<String> nodesOf(String variable) {
-    return Splitter.on(',').splitToList(known.getOrDefault(variable, ""));
+    return Splitter.on(',').splitToList(fileVariables.getOrDefault(variable, ""));
   }
 
   /** Returns whether the text uses the variable {@code name}. */
@@ -236,51 +242,52 @@ record Template(String text, Map<String, String> known) {
 
   /** Returns this template with more variables, which replace those of the same name. */
   Template with(Map<String, String> values) {
-    Map<String, String> all = new LinkedHashMap<>(known);
+    Map<String, String> all = new LinkedHashMap<>(fileVariables);
     all.putAll(values);
     return new Template(text, all);
   }
 
-  /** Returns the text for one node. It must not be passed to a shell; see {@link #word}. */
-  String fillIn(NodeAddresses node, SystemOptions options) {
-    return word(node, options).toString();
+  /** Returns the text for one node. It must not be passed to a shell; see {@link #toShellWord}. */
+  String expand(NodeAddresses node, SystemOptions options) {
+    return toShellWord(node, options).toString();
   }
 
   /** Returns the text for one node with its values marked, for {@link ShellCommands}. */
-  ShellWord word(NodeAddresses node, SystemOptions options) {
-    return word(node, options, ",");
+  ShellWord toShellWord(NodeAddresses node, SystemOptions options) {
+    return toShellWord(node, options, ",");
   }
 
   /**
-   * Like {@link #word(NodeAddresses, SystemOptions)}, with {@code between} in address lists. Quoted
-   * addresses in brackets form a JSON array, and always have commas.
+   * Like {@link #toShellWord(NodeAddresses, SystemOptions)}, with {@code listSeparator} in address
+   * lists. Quoted addresses in brackets form a JSON array, and always have commas.
    */
-  ShellWord word(NodeAddresses node, SystemOptions options, String between) {
+  ShellWord toShellWord(NodeAddresses node, SystemOptions options, String listSeparator) {
     ShellWord word = new ShellWord();
     int end = 0;
     for (MatchResult braces : BRACES.matcher(text).results().toList()) {
       word.addLiteral(text.substring(end, braces.start()));
       end = braces.end();
       String name = braces.group("name");
-      String form = braces.group("form");
+      String format = braces.group("form");
       if (name == null) {
         word.addLiteral(braces.group().substring(1));
-      } else if (form == null) {
+      } else if (format == null) {
         word.addValue(value(name, node, options));
       } else {
         String separator = "";
         boolean isJsonArray =
-            form.matches(":\".*\"")
+            format.matches(":\".*\"")
                 && text.substring(0, braces.start()).stripTrailing().endsWith("[")
                 && text.substring(end).stripLeading().startsWith("]");
         for (Map.Entry<String, InetSocketAddress> entry : addresses(name, node).entrySet()) {
           word.addLiteral(separator);
           int position =
-              (isOfRole(name) ? nodesOf(name) : List.copyOf(node.peers().keySet()))
+              (isRoleAddress(name) ? nodesOf(name) : List.copyOf(node.peers().keySet()))
                       .indexOf(entry.getKey())
                   + 1;
-          addForm(word, form.substring(1), node, entry.getKey(), position, entry.getValue());
-          separator = isJsonArray ? "," : between;
+          appendFormatted(
+              word, format.substring(1), node, entry.getKey(), position, entry.getValue());
+          separator = isJsonArray ? "," : listSeparator;
         }
       }
     }
@@ -288,10 +295,10 @@ record Template(String text, Map<String, String> known) {
   }
 
   private String value(String name, NodeAddresses node, SystemOptions options) {
-    if (isSame(name)) {
-      return known.getOrDefault(name, "");
+    if (isConstant(name)) {
+      return fileVariables.getOrDefault(name, "");
     }
-    if (isOfRole(name)) {
+    if (isRoleAddress(name)) {
       List<InetSocketAddress> all = List.copyOf(addresses(name, node).values());
       if (name.endsWith(".host")) {
         return host(all.getFirst());
@@ -300,15 +307,15 @@ record Template(String text, Map<String, String> known) {
           ? "" + all.getFirst().getPort()
           : all.stream().map(NodeAddresses::text).collect(Collectors.joining(","));
     }
-    var plain = PLAIN.get(name);
-    return plain == null
-        ? further(name.substring(0, name.length() - PORT.length()), node.node(), node)
-        : plain.apply(node, options);
+    var resolver = SCALAR_VARIABLES.get(name);
+    return resolver == null
+        ? extraPort(name.substring(0, name.length() - PORT.length()), node.node(), node)
+        : resolver.apply(node, options);
   }
 
   private Map<String, InetSocketAddress> addresses(String name, NodeAddresses node) {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
-    if (isOfRole(name)) {
+    if (isRoleAddress(name)) {
       // A node that only stands in for validating a command knows no other addresses.
       nodesOf(name)
           .forEach(
@@ -321,7 +328,7 @@ record Template(String text, Map<String, String> known) {
         addresses.putAll(node.clients());
         addresses.keySet().retainAll(node.members().keySet());
       }
-      default -> node.socks().ifPresent(front -> addresses.put(node.node(), front));
+      default -> node.socks().ifPresent(proxy -> addresses.put(node.node(), proxy));
     }
     if (name.startsWith("other")) {
       addresses.remove(node.node());
@@ -329,36 +336,38 @@ record Template(String text, Map<String, String> known) {
     return addresses;
   }
 
-  private static void addForm(
+  private static void appendFormatted(
       ShellWord word,
-      String form,
-      NodeAddresses by,
+      String format,
+      NodeAddresses viewer,
       String node,
       int position,
       InetSocketAddress address) {
     int end = 0;
-    for (MatchResult place : PLACE.matcher(form).results().toList()) {
-      word.addLiteral(form.substring(end, place.start()));
-      end = place.end();
-      String port = place.group().toLowerCase(Locale.ROOT);
-      switch (place.group()) {
+    for (MatchResult placeholder : PLACEHOLDER.matcher(format).results().toList()) {
+      word.addLiteral(format.substring(end, placeholder.start()));
+      end = placeholder.end();
+      String port = placeholder.group().toLowerCase(Locale.ROOT);
+      switch (placeholder.group()) {
         case "NODE" -> word.addValue(node);
         case "INDEX" -> word.addValue("" + position);
         case "ADDRESS" -> word.addValue(NodeAddresses.text(address));
         case "HOST" -> word.addValue(host(address));
-        case "SCHEME" -> word.addValue(scheme(by));
+        case "SCHEME" -> word.addValue(scheme(viewer));
         case "PORT" -> word.addValue("" + address.getPort());
         default ->
             word.addLiteral(
-                by.morePorts().containsKey(port) ? further(port, node, by) : place.group());
+                viewer.morePorts().containsKey(port)
+                    ? extraPort(port, node, viewer)
+                    : placeholder.group());
       }
     }
-    word.addLiteral(form.substring(end));
+    word.addLiteral(format.substring(end));
   }
 
   /** Returns the number of the additional peer port {@code port} on {@code node}. */
-  private static String further(String port, String node, NodeAddresses by) {
-    return String.valueOf(by.morePorts().getOrDefault(port, Map.of()).get(node));
+  private static String extraPort(String port, String node, NodeAddresses viewer) {
+    return String.valueOf(viewer.morePorts().getOrDefault(port, Map.of()).get(node));
   }
 
   private static String scheme(NodeAddresses node) {
@@ -369,8 +378,8 @@ record Template(String text, Map<String, String> known) {
     return address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress();
   }
 
-  private static String index(String node, NodeAddresses by) {
-    return "" + (List.copyOf(by.peers().keySet()).indexOf(node) + 1);
+  private static String index(String node, NodeAddresses viewer) {
+    return "" + (List.copyOf(viewer.peers().keySet()).indexOf(node) + 1);
   }
 
   /** Returns placeholder paths for a node that only stands in for those of a future cluster. */

@@ -39,7 +39,7 @@ public final class FakeTime {
 
   private final Launch launch;
   private final Path file;
-  private ClockState now = ClockState.RIGHT;
+  private ClockState now = ClockState.NORMAL;
   private boolean isAhead;
   private Future<?> strobe = CompletableFuture.completedFuture(null);
 
@@ -71,10 +71,10 @@ public final class FakeTime {
    */
   public static FakeTime of(Launch launch, Path file) throws IOException {
     Path library = library().orElseThrow(() -> new IOException("libfaketime is not installed"));
-    FakeTime made = new FakeTime(launch, library, file);
-    Files.createDirectories(made.file.getParent());
-    made.write(Duration.ZERO);
-    return made;
+    FakeTime clock = new FakeTime(launch, library, file);
+    Files.createDirectories(clock.file.getParent());
+    clock.write(Duration.ZERO);
+    return clock;
   }
 
   /** Returns the command and environment that start the node with this clock. */
@@ -141,10 +141,11 @@ public final class FakeTime {
    * Writes the offset atomically. It uses exponent notation without a decimal separator, because
    * the program parses the number in its own locale.
    */
-  private void write(Duration ahead) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.writeString(fresh, (ahead.isNegative() ? "" : "+") + ahead.toNanos() + "e-9\n");
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  private void write(Duration offset) throws IOException {
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    Files.writeString(temporary, (offset.isNegative() ? "" : "+") + offset.toNanos() + "e-9\n");
+    Files.move(
+        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
   /** Reads the faked time by running {@code date} with the node's environment. Blocks. */
@@ -153,16 +154,19 @@ public final class FakeTime {
         new ExternalCommand(List.of("date", "+%s%N"), Duration.ofSeconds(30))
             .environment(launch.environment())
             .separateErrors();
-    long askedNanos = System.nanoTime();
-    Instant asked = Instant.now();
+    long startNanos = System.nanoTime();
+    Instant startTime = Instant.now();
     String output = date.run().output().strip();
-    long halfNanos = (System.nanoTime() - askedNanos) / 2;
+    long halfNanos = (System.nanoTime() - startNanos) / 2;
     if (!output.matches("-?\\d{10,}")) {
       throw new IOException("cannot read the node's clock: 'date +%s%N' printed " + output);
     }
-    long shown = Long.parseLong(output);
-    long right = asked.getEpochSecond() * 1_000_000_000L + asked.getNano() + halfNanos;
+    long fakeNanos = Long.parseLong(output);
+    long realNanos = startTime.getEpochSecond() * 1_000_000_000L + startTime.getNano() + halfNanos;
     return new ClockReading(
-        askedNanos + halfNanos, halfNanos, askedNanos + halfNanos, Duration.ofNanos(shown - right));
+        startNanos + halfNanos,
+        halfNanos,
+        startNanos + halfNanos,
+        Duration.ofNanos(fakeNanos - realNanos));
   }
 }

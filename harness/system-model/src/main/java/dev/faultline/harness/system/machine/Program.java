@@ -45,13 +45,13 @@ public record Program(String name, String remedy) {
       return options.program().orElse(name);
     }
     if (options.program().isPresent()) {
-      Path named = Path.of(options.program().get()).toAbsolutePath();
-      if (!Files.isExecutable(named)) {
+      Path explicit = Path.of(options.program().get()).toAbsolutePath();
+      if (!Files.isExecutable(explicit)) {
         throw new EnvironmentException(
-            "program not found or not executable: " + named,
+            "program not found or not executable: " + explicit,
             "Pass the path of an executable file to --program.");
       }
-      return named.toString();
+      return explicit.toString();
     }
     return onPath()
         .orElseThrow(() ->
@@ -70,8 +70,8 @@ public record Program(String name, String remedy) {
 
     private static final long serialVersionUID = 1L;
 
-    NotInstalledException(String what, String remedy) {
-      super(what, remedy);
+    NotInstalledException(String problem, String remedy) {
+      super(problem, remedy);
     }
   }
 }

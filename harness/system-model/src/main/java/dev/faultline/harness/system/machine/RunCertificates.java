@@ -43,17 +43,17 @@ public final class RunCertificates {
   private RunCertificates(CertificateAuthority authority, Identity client) {
     this.authority = authority;
     this.client = client;
-    this.context = Tls.client(client, authority.certificate());
+    this.context = Tls.clientContext(client, authority.certificate());
   }
 
   /**
    * Creates the certificates for a run that begins at {@code now}. They expire one week after the
    * run.
    */
-  public static RunCertificates create(Instant now, Duration run) {
+  public static RunCertificates create(Instant now, Duration runDuration) {
     CertificateAuthority authority =
         CertificateAuthority.create(
-            "Faultline, for one run", now.minus(MARGIN), now.plus(run).plus(MARGIN));
+            "Faultline, for one run", now.minus(MARGIN), now.plus(runDuration).plus(MARGIN));
     return new RunCertificates(authority, authority.issue("client", List.of()));
   }
 
@@ -84,7 +84,7 @@ public final class RunCertificates {
    * takes its randomness from {@code random}.
    */
   public SSLContext client(RandomGenerator random) {
-    return Tls.client(client, authority.certificate(), new SeededRandom(random));
+    return Tls.clientContext(client, authority.certificate(), new SeededRandom(random));
   }
 
   /**

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.system.DrivenSystem;
+import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.Client;
@@ -44,7 +44,7 @@ class EventLoopHttpClientsTest extends HttpDriverTest {
   }
 
   private static HttpDriver driver(SystemUnderTest system) {
-    return (HttpDriver) ((DrivenSystem) system).driver();
+    return (HttpDriver) ((DriverBackedSystem) system).driver();
   }
 
   @Override
@@ -72,10 +72,10 @@ class EventLoopHttpClientsTest extends HttpDriverTest {
   private final class RealSockets implements ClientLoop {
 
     @Override
-    public Wire dial(InetSocketAddress server, Listener listener) {
+    public ClientSocket dial(InetSocketAddress server, Listener listener) {
       Socket socket = new Socket();
       Thread.ofVirtual().start(() -> read(socket, server, listener));
-      return new Wire() {
+      return new ClientSocket() {
         @Override
         public void send(byte[] data) {
           try {
@@ -108,7 +108,7 @@ class EventLoopHttpClientsTest extends HttpDriverTest {
         deliver(socket, () -> listener.closedByServer("closed"));
       } catch (IOException e) {
         // A failed connect closes the socket, so this is delivered in any case.
-        deliver(new Socket(), () -> listener.broken(e.toString()));
+        deliver(new Socket(), () -> listener.connectionFailed(e.toString()));
       }
     }
 
@@ -123,7 +123,7 @@ class EventLoopHttpClientsTest extends HttpDriverTest {
     }
 
     @Override
-    public Runnable after(Duration delay, Runnable task) {
+    public Runnable schedule(Duration delay, Runnable task) {
       Future<?> timer = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
       return () -> timer.cancel(false);
     }
@@ -137,9 +137,9 @@ class EventLoopHttpClientsTest extends HttpDriverTest {
     int closed;
 
     @Override
-    public Wire dial(InetSocketAddress server, Listener listener) {
+    public ClientSocket dial(InetSocketAddress server, Listener listener) {
       dialled.add(listener);
-      return new Wire() {
+      return new ClientSocket() {
         @Override
         public void send(byte[] data) {}
 
@@ -151,7 +151,7 @@ class EventLoopHttpClientsTest extends HttpDriverTest {
     }
 
     @Override
-    public Runnable after(Duration delay, Runnable task) {
+    public Runnable schedule(Duration delay, Runnable task) {
       return time.after(delay.toNanos(), task)::cancel;
     }
 

@@ -12,7 +12,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.loop.Defects;
-import dev.faultline.harness.system.DrivenSystem;
+import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.RawServer;
 import dev.faultline.harness.system.SystemDriver;
@@ -590,10 +590,11 @@ class HttpDriverTest {
 
   @Test
   void clientsKeepToAPrefixIfTheFileSaysHowItIsRemoved() throws Exception {
-    SystemDriver without = ((DrivenSystem) system(FILE)).driver();
+    SystemDriver without = ((DriverBackedSystem) system(FILE)).driver();
     assertThat(without.withKeyPrefix("run/")).isEmpty();
     String removing = FILE.replace("  failed:", "  remove: DELETE /kv/{prefix}?recurse\n  failed:");
-    Keyspace keys = ((DrivenSystem) system(removing)).driver().withKeyPrefix("run/").orElseThrow();
+    Keyspace keys =
+        ((DriverBackedSystem) system(removing)).driver().withKeyPrefix("run/").orElseThrow();
     Map<String, InetSocketAddress> nodes = Map.of("n1", server.getAddress());
     try (ClientFactory clients = keys.clients(nodes, Duration.ofSeconds(20))) {
       invoke(clients.open("n1").toCompletableFuture().get(), new Operation.Write("x", 7));
@@ -613,7 +614,7 @@ class HttpDriverTest {
             safe.replace("/kv/{prefix}", "/kv/{prefix}/../.."),
             safe.replace("PUT /kv/{key}", "PUT /kv/config"))) {
       assertThatExceptionOfType(UserError.class)
-          .isThrownBy(() -> ((DrivenSystem) system(file)).driver().withKeyPrefix("run/"))
+          .isThrownBy(() -> ((DriverBackedSystem) system(file)).driver().withKeyPrefix("run/"))
           .withMessageContaining("existing cluster");
     }
   }
@@ -621,7 +622,8 @@ class HttpDriverTest {
   @Test
   void aKeyThatLeavesThePrefixIsNotSent() throws Exception {
     String file = FILE.replace("  failed:", "  remove: DELETE /kv/{prefix}?recurse\n  failed:");
-    Keyspace keys = ((DrivenSystem) system(file)).driver().withKeyPrefix("run/").orElseThrow();
+    Keyspace keys =
+        ((DriverBackedSystem) system(file)).driver().withKeyPrefix("run/").orElseThrow();
     try (ClientFactory clients =
         keys.clients(Map.of("n1", server.getAddress()), Duration.ofSeconds(20))) {
       Client client = clients.open("n1").toCompletableFuture().get();

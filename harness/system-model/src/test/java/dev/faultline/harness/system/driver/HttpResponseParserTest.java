@@ -60,7 +60,7 @@ class HttpResponseParserTest {
     if (!isComplete && !parser.endsWithConnection()) {
       return "incomplete";
     }
-    HttpAnswer answer = parser.answer();
+    HttpReply answer = parser.response();
     return "%d [%s] %s"
         .formatted(
             answer.statusCode(), answer.body(), parser.isPersistent() ? "reusable" : "closed");

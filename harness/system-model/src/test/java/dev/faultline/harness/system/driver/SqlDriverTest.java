@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.system.DrivenSystem;
+import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.SystemFile;
@@ -170,9 +170,9 @@ class SqlDriverTest {
               ok(
                   Json.array(
                       missing.json(),
-                      scan.returning(Json.array(Json.array(Json.of("k"), Json.of(9)))),
+                      scan.completionJson(Json.array(Json.array(Json.of("k"), Json.of(9)))),
                       present.json(),
-                      scan.returning(Json.array()))));
+                      scan.completionJson(Json.array()))));
     }
   }
 
@@ -348,12 +348,12 @@ class SqlDriverTest {
 
   @Test
   void clientsGetTablesOfTheirOwnIfTheFileNamesThem() throws Exception {
-    assertThat(((DrivenSystem) system(FILE)).driver().withKeyPrefix("run/")).isEmpty();
+    assertThat(((DriverBackedSystem) system(FILE)).driver().withKeyPrefix("run/")).isEmpty();
     try (ClientFactory clients = system(FILE).clients(NODES, Duration.ofSeconds(30))) {
       invoke(open(clients), new Operation.Write("k", 1));
     }
     Keyspace own =
-        ((DrivenSystem) system(FILE + "  tables: kv\n"))
+        ((DriverBackedSystem) system(FILE + "  tables: kv\n"))
             .driver()
             .withKeyPrefix("run/")
             .orElseThrow();

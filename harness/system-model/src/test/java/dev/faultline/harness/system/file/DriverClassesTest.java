@@ -38,7 +38,7 @@ class DriverClassesTest {
             [ERROR] \t%s
             """
                 .formatted(why));
-    assertThat(DriverClasses.reason(log)).isEqualTo(why);
+    assertThat(DriverClasses.mavenError(log)).isEqualTo(why);
   }
 
   @Tag("nightly")

@@ -4,7 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.system.DrivenSystem;
+import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
@@ -45,13 +45,13 @@ class MongoDriverIT {
               new Operation.Transaction(
                   List.of(new MicroOperation.Read("k"), new MicroOperation.Read("new")), false));
 
-  private static DrivenSystem mongodb;
+  private static DriverBackedSystem mongodb;
 
   private final List<String> commands = new CopyOnWriteArrayList<>();
 
   @BeforeAll
   static void compileDriver() {
-    mongodb = (DrivenSystem) BuiltInFixture.read("mongodb");
+    mongodb = (DriverBackedSystem) BuiltInFixture.read("mongodb");
   }
 
   @ParameterizedTest

@@ -3,7 +3,7 @@ package dev.faultline.harness.system.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.YamlNode;
-import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import java.io.IOException;
@@ -23,15 +23,18 @@ class PatroniSystemIT {
     List<String> nodes = patroni.roles(List.of()).nodes();
     String text =
         patroni
-            .files(FirstStart.nowhere(patroni, nodes, "db2"), SystemOptions.STANDARD)
+            .files(
+                NodeProvisioning.placeholderAddresses(patroni, nodes, "db2"),
+                SystemOptions.STANDARD)
             .get("patroni.yml");
 
     var settings =
         (YamlNode.Mapping) YamlNode.parse(Path.of("patroni.yml"), Objects.requireNonNull(text));
 
     assertThat(settings.required("name", "").value()).isEqualTo("db2");
-    assertThat(settings.within("etcd3", List.of()).list("hosts")).hasSize(3);
-    YamlNode.Mapping shared = settings.within("bootstrap", List.of()).within("dcs", List.of());
+    assertThat(settings.childMapping("etcd3", List.of()).list("hosts")).hasSize(3);
+    YamlNode.Mapping shared =
+        settings.childMapping("bootstrap", List.of()).childMapping("dcs", List.of());
     assertThat(shared.required("synchronous_mode_strict", "").value()).isEqualTo("true");
   }
 }

@@ -209,10 +209,10 @@ class ShellValuesTest {
         system(
             "program: sh\nmembers: {list: ['true'], listed: '{node}', remove: [sh, -c, 'echo ls {data} | sh']}",
             "");
-    FaultCommands.validateMembers(system, "/runs/n1", false);
-    assertThatThrownBy(() -> FaultCommands.validateMembers(system, "/my runs/n1", false))
+    FaultCommandValidator.validateMembers(system, "/runs/n1", false);
+    assertThatThrownBy(() -> FaultCommandValidator.validateMembers(system, "/my runs/n1", false))
         .hasMessageContaining("piped into a shell");
-    assertThatThrownBy(() -> FaultCommands.validateMembers(system, "/var/lib/db", true))
+    assertThatThrownBy(() -> FaultCommandValidator.validateMembers(system, "/var/lib/db", true))
         .hasMessageContaining("inside the container");
   }
 

@@ -41,7 +41,7 @@ class TemplateTest {
   void isFilledInForANode(String template, String text) {
     assertThat(
             template(template)
-                .fillIn(Nodes.second(Optional.of(Nodes.at(6000))), SystemOptions.STANDARD))
+                .expand(Nodes.second(Optional.of(Nodes.at(6000))), SystemOptions.STANDARD))
         .isEqualTo(text);
   }
 
@@ -49,7 +49,7 @@ class TemplateTest {
   void aFormatForAnAbsentValueExpandsToNothing() {
     assertThat(
             template("<{socks:socks5://ADDRESS}>")
-                .fillIn(Nodes.second(Optional.empty()), SystemOptions.STANDARD))
+                .expand(Nodes.second(Optional.empty()), SystemOptions.STANDARD))
         .isEqualTo("<>");
   }
 

@@ -31,13 +31,13 @@ class FakeTimeTest {
   @Test
   void aProgramHasTheTimeThatItsClockWasSetTo() throws IOException {
     FakeTime clock = clock(Map.of());
-    assertThat(clock.read().wallAhead().abs()).isLessThan(Duration.ofHours(1));
+    assertThat(clock.read().wallOffset().abs()).isLessThan(Duration.ofHours(1));
     clock.set(ClockState.ahead(Duration.ofDays(2)));
-    assertThat(clock.read().wallAhead()).isBetween(Duration.ofHours(47), Duration.ofHours(49));
+    assertThat(clock.read().wallOffset()).isBetween(Duration.ofHours(47), Duration.ofHours(49));
     clock.set(ClockState.ahead(Duration.ofDays(-2)));
-    assertThat(clock.read().wallAhead()).isBetween(Duration.ofHours(-49), Duration.ofHours(-47));
-    clock.set(ClockState.RIGHT);
-    assertThat(clock.read().wallAhead().abs()).isLessThan(Duration.ofHours(1));
+    assertThat(clock.read().wallOffset()).isBetween(Duration.ofHours(-49), Duration.ofHours(-47));
+    clock.set(ClockState.NORMAL);
+    assertThat(clock.read().wallOffset().abs()).isLessThan(Duration.ofHours(1));
   }
 
   /** Where numbers are written with a comma, a point ends them. */
@@ -52,7 +52,7 @@ class FakeTimeTest {
       reading = clock.read();
     }
     Duration error = Duration.ofNanos(reading.errorNanos());
-    assertThat(reading.wallAhead())
+    assertThat(reading.wallOffset())
         .isBetween(Duration.ofMillis(899).minus(error), Duration.ofMillis(901).plus(error));
   }
 

@@ -25,7 +25,7 @@ public final class Classes {
 
   private static final int ADDRESS_DIGITS = 16;
 
-  private static final Comparator<Executable> ORDER = new Order();
+  private static final Comparator<Executable> ORDER = new MemberOrder();
 
   private Classes() {}
 
@@ -33,9 +33,9 @@ public final class Classes {
 
   public static byte[] define(
       ClassLoader loader, @Nullable String name, byte[] bytes, int offset, int length) {
-    Hooks.Definer present = Hooks.definer;
+    Hooks.Definer definer = Hooks.definer;
     byte[] exact = part(bytes, offset, length);
-    return present == null ? exact : present.define(loader, name, exact);
+    return definer == null ? exact : definer.define(loader, name, exact);
   }
 
   private static byte[] part(byte[] bytes, int offset, int length) {
@@ -49,9 +49,9 @@ public final class Classes {
    * Lookup.
    */
   public static byte[] defineViaLookup(byte[] bytes, MethodHandles.Lookup host) {
-    Hooks.Definer present = Hooks.definer;
+    Hooks.Definer definer = Hooks.definer;
     ClassLoader loader = host.lookupClass().getClassLoader();
-    return present == null || loader == null ? bytes : present.define(loader, null, bytes);
+    return definer == null || loader == null ? bytes : definer.define(loader, null, bytes);
   }
 
   /**
@@ -59,8 +59,8 @@ public final class Classes {
    */
   public static @Nullable Class<?> defined(
       ClassLoader loader, byte[] bytes, int offset, int length) {
-    Hooks.Definer present = Hooks.definer;
-    return present == null ? null : present.defined(loader, part(bytes, offset, length));
+    Hooks.Definer definer = Hooks.definer;
+    return definer == null ? null : definer.findDefined(loader, part(bytes, offset, length));
   }
 
   /** Like {@link #defined}, for a class that is defined through a Lookup. */
@@ -85,18 +85,18 @@ public final class Classes {
       boolean initialize,
       int flags,
       @Nullable Object data) {
-    Class<?> made =
+    Class<?> type =
         Jdk.defineHidden(
             loader, host, name, bytes, offset, length, domain, initialize, flags, data);
-    if (made.isHidden()) {
-      String real = made.getName();
+    if (type.isHidden()) {
+      String real = type.getName();
       String sum = Integer.toHexString(Arrays.hashCode(bytes));
       String zeros = "0".repeat(ADDRESS_DIGITS - sum.length());
       // Avoids the + operator, whose implementation itself defines hidden classes.
       Jdk.setName(
-          made, real.substring(0, real.lastIndexOf('/')).concat("/0x").concat(zeros).concat(sum));
+          type, real.substring(0, real.lastIndexOf('/')).concat("/0x").concat(zeros).concat(sum));
     }
-    return made;
+    return type;
   }
 
   // Reflection.
@@ -111,7 +111,7 @@ public final class Classes {
 
   /** Like {@link #enumConstants}, but returns a map from name to constant. */
   public static @Nullable Map<String, Object> enumDirectory(Class<?> type) {
-    return Hooks.world == null ? null : Statics.directory(type);
+    return Hooks.world == null ? null : Statics.enumConstantsByName(type);
   }
 
   /**
@@ -120,15 +120,15 @@ public final class Classes {
    */
   public static @Nullable MethodHandle staticHandle(int kind, Object field) {
     boolean isRead = kind == MethodHandleInfo.REF_getStatic;
-    return (isRead || kind == MethodHandleInfo.REF_putStatic) && isLoadedLater(field)
+    return (isRead || kind == MethodHandleInfo.REF_putStatic) && isNonBootstrapMember(field)
         ? Links.handle((Member) field, isRead)
         : null;
   }
 
   /** Like {@link #staticHandle}, but returns a VarHandle. */
   public static @Nullable VarHandle staticVariable(Object field) {
-    return Modifier.isStatic(((Member) field).getModifiers()) && isLoadedLater(field)
-        ? Links.variable((Member) field)
+    return Modifier.isStatic(((Member) field).getModifiers()) && isNonBootstrapMember(field)
+        ? Links.varHandle((Member) field)
         : null;
   }
 
@@ -137,7 +137,7 @@ public final class Classes {
    * single address.
    */
   public static void staticOffset(Field field) throws IOException {
-    if (isLoadedLater(field) && Links.slots(field) != null) {
+    if (isNonBootstrapMember(field) && Links.slots(field) != null) {
       Hooks.refuse("the address of " + field);
     }
   }
@@ -146,12 +146,12 @@ public final class Classes {
    * Returns false for members of bootstrap classes, for which the JVM creates handles before the
    * code that looks up shared fields can run.
    */
-  private static boolean isLoadedLater(Object field) {
+  private static boolean isNonBootstrapMember(Object field) {
     return ((Member) field).getDeclaringClass().getClassLoader() != null;
   }
 
   public static @Nullable Object ofAnnotation(@Nullable Object value) {
-    return Hooks.world == null ? value : Statics.ofAnnotation(value);
+    return Hooks.world == null ? value : Statics.mapAnnotationValue(value);
   }
 
   /**
@@ -177,7 +177,7 @@ public final class Classes {
    * Orders by name, then synthetic members last, then by parameter count, then by signature. This
    * is not a lambda because the JVM reflects on methods before it can create lambdas.
    */
-  private static final class Order implements Comparator<Executable> {
+  private static final class MemberOrder implements Comparator<Executable> {
 
     @Override
     public int compare(Executable one, Executable other) {

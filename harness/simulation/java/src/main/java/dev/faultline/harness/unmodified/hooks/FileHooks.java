@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FileHooks {
 
-  private static final long ROOM_BYTES = 1L << 37;
+  private static final long DISK_SPACE_BYTES = 1L << 37;
 
   /** The text of ENOSPC; see errno(3). */
   public static final String NO_SPACE = "No space left on device";
@@ -207,7 +207,7 @@ public final class FileHooks {
 
   /** Like {@link #removing}, for unlinkat(2). */
   public static void removingAt(int directory, byte[] name) throws IOException {
-    removing(at(directory, name));
+    removing(resolveAt(directory, name));
   }
 
   /** Reports a rename. */
@@ -221,7 +221,7 @@ public final class FileHooks {
   /** Like {@link #renaming}, for renameat(2). */
   public static void renamingAt(int fromDirectory, byte[] from, int toDirectory, byte[] to)
       throws IOException {
-    renaming(at(fromDirectory, from), at(toDirectory, to));
+    renaming(resolveAt(fromDirectory, from), resolveAt(toDirectory, to));
   }
 
   /**
@@ -255,7 +255,7 @@ public final class FileHooks {
   public static void locking(FileChannel file) {
     SimulatedProcess process = Hooks.process();
     if (process != null) {
-      process.locking(file);
+      process.onFileLock(file);
     }
   }
 
@@ -269,15 +269,15 @@ public final class FileHooks {
   }
 
   public static @Nullable Path temporaryFolderOr(@Nullable Path given) {
-    File own = given == null ? temporaryFolder() : null;
-    return own == null ? given : own.toPath();
+    File processFolder = given == null ? temporaryFolder() : null;
+    return processFolder == null ? given : processFolder.toPath();
   }
 
   /**
    * Returns the total and the free space, in bytes, that every disk reports to simulated processes.
    */
   public static long room() {
-    return ROOM_BYTES;
+    return DISK_SPACE_BYTES;
   }
 
   public static void refuseWatch() throws IOException {
@@ -289,17 +289,17 @@ public final class FileHooks {
   }
 
   public static void changing(Object path) throws IOException {
-    check(path, /* followsLink= */ true);
+    checkWritable(path, /* followsLink= */ true);
   }
 
   /** Like {@link #changing}, for a change of the directory entry and not of a link's target. */
   public static void changingEntry(Object path) throws IOException {
-    check(path, /* followsLink= */ false);
+    checkWritable(path, /* followsLink= */ false);
   }
 
   /** Like {@link #changingEntry}, for a name that is relative to a file descriptor. */
   public static void changingEntryAt(int directory, byte[] name) throws IOException {
-    changingEntry(at(directory, name));
+    changingEntry(resolveAt(directory, name));
   }
 
   /** Like {@link #changing}, for the file that is open as {@code descriptor}. */
@@ -309,20 +309,20 @@ public final class FileHooks {
 
   /** Like {@link #openingWith}, for openat(2). */
   public static void openingAt(int directory, byte[] name, int flags) throws IOException {
-    openingWith(at(directory, name), flags);
+    openingWith(resolveAt(directory, name), flags);
   }
 
-  private static String at(int directory, byte[] name) {
+  private static String resolveAt(int directory, byte[] name) {
     String path = new String(name, StandardCharsets.UTF_8);
     return directory < 0 || path.startsWith("/")
         ? path
         : String.join("/", "/proc/self/fd", Integer.toString(directory), path);
   }
 
-  private static void check(Object path, boolean followsLink) throws IOException {
+  private static void checkWritable(Object path, boolean followsLink) throws IOException {
     SimulatedProcess process = Hooks.process();
     if (process != null) {
-      process.changing(path.toString(), followsLink);
+      process.checkWritable(path.toString(), followsLink);
     }
   }
 

@@ -31,17 +31,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Hooks {
 
-  private static final int SECOND_MILLIS = 1000;
-  private static final int MILLI_NANOS = 1_000_000;
+  private static final int MILLIS_PER_SECOND = 1000;
+  private static final int NANOS_PER_MILLI = 1_000_000;
 
   /** The VirtualThread state of a terminated thread. */
   public static final int TERMINATED = 99;
 
   /** The JVM's exit code after a fatal signal is this plus the signal number. */
-  private static final int SIGNALLED = 128;
+  private static final int SIGNAL_EXIT_BASE = 128;
 
   /** Keys in a process's settings. Signal handlers use the signal's name as their key. */
-  private static final String UNCAUGHT = "uncaught exceptions";
+  private static final String UNCAUGHT_HANDLER_KEY = "uncaught exceptions";
 
   private static final String URL_FACTORY = "URL factory";
   private static final String URL_HANDLER = "URL handler ";
@@ -51,7 +51,7 @@ public final class Hooks {
 
   private static final String SIGNAL_HANDLER = "jdk.internal.misc.Signal$Handler";
 
-  private static final List<String> ENDING_SIGNALS = List.of("SIGHUP", "SIGINT", "SIGTERM");
+  private static final List<String> TERMINATING_SIGNALS = List.of("SIGHUP", "SIGINT", "SIGTERM");
 
   /** The fixed salt that determines the iteration order of Set.of and Map.of. */
   private static final long SALT = 0x5eedL << 20;
@@ -60,7 +60,7 @@ public final class Hooks {
    * The simulator as the hooks see it. Methods are called by simulated threads unless stated
    * otherwise.
    */
-  public interface World {
+  public interface SimulationRuntime {
 
     /** Returns the monotonic time of the running thread's process. */
     long nanoTime();
@@ -90,7 +90,7 @@ public final class Hooks {
     void starting(Thread virtual);
 
     /** Returns the Thread object that the program sees as its current thread. */
-    Thread running(Thread virtual);
+    Thread visibleThread(Thread virtual);
 
     /** Returns whether a simulated platform thread is alive. May be called from any thread. */
     boolean isAlive(Thread thread);
@@ -123,9 +123,9 @@ public final class Hooks {
 
     /**
      * Terminates the running thread's process, after running its shutdown hooks if {@code
-     * hasHooks}. Does not return.
+     * runsHooks}. Does not return.
      */
-    void exit(int status, boolean hasHooks);
+    void exit(int status, boolean runsHooks);
 
     /** Returns the running thread's process. */
     SimulatedProcess process();
@@ -164,7 +164,7 @@ public final class Hooks {
     ForkJoinPool commonPool();
 
     /** Returns the process's platform threads. */
-    Threads.Table threads();
+    Threads.ThreadTable threads();
 
     /** Returns the process's MBeanServer. */
     Object beans();
@@ -173,16 +173,16 @@ public final class Hooks {
     FileHooks.@Nullable Disk observingDisk();
 
     /** Called when the process locks a file. */
-    void locking(FileChannel file);
+    void onFileLock(FileChannel file);
 
     /** Throws unless the process may change {@code path}, or its target if {@code followsLink}. */
-    void changing(String path, boolean followsLink) throws IOException;
+    void checkWritable(String path, boolean followsLink) throws IOException;
 
     /**
      * Throws an exception because the process requested a feature that the simulator does not
      * provide.
      */
-    void refuse(String what) throws IOException;
+    void refuse(String feature) throws IOException;
   }
 
   /**
@@ -208,11 +208,11 @@ public final class Hooks {
     /**
      * Returns the class if it is shared and another process has already defined it, or else null.
      */
-    @Nullable Class<?> defined(ClassLoader loader, byte[] bytes);
+    @Nullable Class<?> findDefined(ClassLoader loader, byte[] bytes);
   }
 
   /** The active simulation, or null if there is none. */
-  public static volatile @Nullable World world;
+  public static volatile @Nullable SimulationRuntime world;
 
   /** The class rewriter, or null until rewriting is enabled. */
   public static volatile @Nullable Definer definer;
@@ -220,55 +220,55 @@ public final class Hooks {
   private Hooks() {}
 
   /** Returns the world if the current thread is simulated, or else null. */
-  static @Nullable World inside() {
-    World present = world;
-    return present != null && Thread.currentThread().isVirtual() ? present : null;
+  static @Nullable SimulationRuntime runtimeIfSimulated() {
+    SimulationRuntime active = world;
+    return active != null && Thread.currentThread().isVirtual() ? active : null;
   }
 
   /** Returns the current thread's process if the thread is simulated, or else null. */
   static @Nullable SimulatedProcess process() {
-    World inside = inside();
-    return inside == null ? null : inside.process();
+    SimulationRuntime simulation = runtimeIfSimulated();
+    return simulation == null ? null : simulation.process();
   }
 
   /** Returns the world if the current thread is simulated or is a carrier, or else null. */
-  private static @Nullable World onLoop() {
-    World present = world;
-    return present != null && Jdk.carrier() instanceof Carrier ? present : null;
+  private static @Nullable SimulationRuntime runtimeIfOnLoop() {
+    SimulationRuntime active = world;
+    return active != null && Jdk.carrier() instanceof Carrier ? active : null;
   }
 
   // Time.
 
   public static long nanoTime() {
-    World inside = inside();
-    return inside == null ? System.nanoTime() : inside.nanoTime();
+    SimulationRuntime simulation = runtimeIfSimulated();
+    return simulation == null ? System.nanoTime() : simulation.nanoTime();
   }
 
   public static long currentTimeMillis() {
-    World inside = inside();
-    return inside == null ? System.currentTimeMillis() : inside.currentTimeMillis();
+    SimulationRuntime simulation = runtimeIfSimulated();
+    return simulation == null ? System.currentTimeMillis() : simulation.currentTimeMillis();
   }
 
   /** Like {@link #nanoTime}, but advances virtual time slightly. Used by non-JDK classes. */
   public static long chargedNanoTime() {
-    World inside = inside();
-    if (inside == null) {
+    SimulationRuntime simulation = runtimeIfSimulated();
+    if (simulation == null) {
       return System.nanoTime();
     }
-    inside.chargeClockRead();
-    return inside.nanoTime();
+    simulation.chargeClockRead();
+    return simulation.nanoTime();
   }
 
   /**
    * Like {@link #currentTimeMillis}, but advances virtual time slightly. Used by non-JDK classes.
    */
   public static long chargedCurrentTimeMillis() {
-    World inside = inside();
-    if (inside == null) {
+    SimulationRuntime simulation = runtimeIfSimulated();
+    if (simulation == null) {
       return System.currentTimeMillis();
     }
-    inside.chargeClockRead();
-    return inside.currentTimeMillis();
+    simulation.chargeClockRead();
+    return simulation.currentTimeMillis();
   }
 
   /**
@@ -276,10 +276,10 @@ public final class Hooks {
    * {@code offsetSeconds}.
    */
   public static long nanoTimeAdjustment(long offsetSeconds) {
-    World inside = inside();
-    return inside == null
+    SimulationRuntime simulation = runtimeIfSimulated();
+    return simulation == null
         ? Jdk.nanoTimeAdjustment(offsetSeconds)
-        : (inside.currentTimeMillis() - offsetSeconds * SECOND_MILLIS) * MILLI_NANOS;
+        : (simulation.currentTimeMillis() - offsetSeconds * MILLIS_PER_SECOND) * NANOS_PER_MILLI;
   }
 
   /**
@@ -293,20 +293,20 @@ public final class Hooks {
 
   /** Preempts the running thread, which has used up its step budget. */
   static void maybePreempt() {
-    World inside = inside();
-    if (inside == null) {
-      Statics.steps = Integer.MAX_VALUE;
+    SimulationRuntime simulation = runtimeIfSimulated();
+    if (simulation == null) {
+      Statics.stepsLeft = Integer.MAX_VALUE;
     } else {
-      inside.maybePreempt();
+      simulation.maybePreempt();
     }
   }
 
   public static boolean start(Thread thread) {
-    World inside = inside();
-    if (inside == null || thread instanceof Carrier) {
+    SimulationRuntime simulation = runtimeIfSimulated();
+    if (simulation == null || thread instanceof Carrier) {
       return false;
     }
-    inside.start(thread);
+    simulation.start(thread);
     return true;
   }
 
@@ -314,14 +314,14 @@ public final class Hooks {
     if (given != null) {
       return given;
     }
-    World inside = inside();
-    return inside == null ? null : inside.schedulerOfNew();
+    SimulationRuntime simulation = runtimeIfSimulated();
+    return simulation == null ? null : simulation.schedulerOfNew();
   }
 
   public static void starting(Thread virtual) {
-    World present = onLoop();
-    if (present != null) {
-      present.starting(virtual);
+    SimulationRuntime active = runtimeIfOnLoop();
+    if (active != null) {
+      active.starting(virtual);
     }
   }
 
@@ -347,8 +347,8 @@ public final class Hooks {
   }
 
   public static boolean alive(Thread thread) {
-    World present = world;
-    return present != null && present.isAlive(thread);
+    SimulationRuntime active = world;
+    return active != null && active.isAlive(thread);
   }
 
   public static Thread.State threadState(Thread thread) {
@@ -356,7 +356,9 @@ public final class Hooks {
       return Thread.State.TERMINATED;
     }
     // The JVM counts a platform thread that is blocked in the kernel as runnable.
-    return present().isInSystemCall(thread) ? Thread.State.RUNNABLE : backing(thread).getState();
+    return requireRuntime().isInSystemCall(thread)
+        ? Thread.State.RUNNABLE
+        : backing(thread).getState();
   }
 
   /**
@@ -370,8 +372,8 @@ public final class Hooks {
 
   public static Thread currentThread() {
     Thread current = Thread.currentThread();
-    World present = world;
-    return present == null || !current.isVirtual() ? current : present.running(current);
+    SimulationRuntime active = world;
+    return active == null || !current.isVirtual() ? current : active.visibleThread(current);
   }
 
   /**
@@ -379,29 +381,30 @@ public final class Hooks {
    * name, because some programs search stack traces for it.
    */
   public static StackTraceElement[] getStackTrace(Thread thread) {
-    List<StackTraceElement> seen = new ArrayList<>();
-    for (StackTraceElement each : (inside() == null ? thread : backing(thread)).getStackTrace()) {
+    List<StackTraceElement> frames = new ArrayList<>();
+    for (StackTraceElement each :
+        (runtimeIfSimulated() == null ? thread : backing(thread)).getStackTrace()) {
       if (each.getMethodName().equals(Statics.INITIALIZER)) {
-        seen.add(
+        frames.add(
             new StackTraceElement(
                 each.getClassName(), "<clinit>", each.getFileName(), each.getLineNumber()));
       } else if (!each.getClassName().equals(Hooks.class.getName())
           && !each.getClassName().equals(Threads.class.getName())) {
-        seen.add(each);
+        frames.add(each);
       }
     }
-    return seen.toArray(StackTraceElement[]::new);
+    return frames.toArray(StackTraceElement[]::new);
   }
 
   /** Returns the default daemon status of a thread that {@code parent} creates. */
   public static boolean isDaemon(Thread parent) {
-    World inside = inside();
-    return (inside == null ? parent : inside.running(parent)).isDaemon();
+    SimulationRuntime simulation = runtimeIfSimulated();
+    return (simulation == null ? parent : simulation.visibleThread(parent)).isDaemon();
   }
 
   @SuppressWarnings("ThreadPriorityCheck") // A spinning thread is waiting for another thread.
   public static void onSpinWait() {
-    if (inside() == null) {
+    if (runtimeIfSimulated() == null) {
       Thread.onSpinWait();
     } else {
       Thread.yield();
@@ -410,23 +413,23 @@ public final class Hooks {
 
   /** Returns whether the current thread belongs to a simulated process. */
   public static boolean isSimulated() {
-    return inside() != null;
+    return runtimeIfSimulated() != null;
   }
 
   public static boolean isOnLoop() {
-    return onLoop() != null;
+    return runtimeIfOnLoop() != null;
   }
 
   public static long threadId() {
-    return present().threadId();
+    return requireRuntime().threadId();
   }
 
-  private static World present() {
-    World present = world;
-    if (present == null) {
+  private static SimulationRuntime requireRuntime() {
+    SimulationRuntime active = world;
+    if (active == null) {
       throw new IllegalStateException("there is no simulated world");
     }
-    return present;
+    return active;
   }
 
   /**
@@ -434,13 +437,13 @@ public final class Hooks {
    * number.
    */
   public static long number(Thread thread) {
-    World inside = inside();
-    return inside == null ? thread.threadId() : inside.number();
+    SimulationRuntime simulation = runtimeIfSimulated();
+    return simulation == null ? thread.threadId() : simulation.number();
   }
 
   /** Returns a deterministic seed for a new random number generator. */
   public static long seed() {
-    return present().seed();
+    return requireRuntime().seed();
   }
 
   public static ForkJoinPool pool(ForkJoinPool common) {
@@ -476,8 +479,8 @@ public final class Hooks {
 
   public static @Nullable Future<?> schedule(
       Thread virtual, Runnable command, long delay, TimeUnit unit) {
-    World present = world;
-    return present == null ? null : present.schedule(Jdk.scheduler(virtual), command, delay, unit);
+    SimulationRuntime active = world;
+    return active == null ? null : active.schedule(Jdk.scheduler(virtual), command, delay, unit);
   }
 
   /**
@@ -489,11 +492,11 @@ public final class Hooks {
   }
 
   public static boolean parkOnCarrierThread(Thread virtual, boolean timed, long nanos) {
-    World inside = inside();
-    if (inside == null) {
+    SimulationRuntime simulation = runtimeIfSimulated();
+    if (simulation == null) {
       return false;
     }
-    inside.parkPinned(virtual, timed, nanos);
+    simulation.parkPinned(virtual, timed, nanos);
     return true;
   }
 
@@ -507,12 +510,12 @@ public final class Hooks {
     return end(status, false);
   }
 
-  private static boolean end(int status, boolean hasHooks) {
-    World inside = inside();
-    if (inside == null) {
+  private static boolean end(int status, boolean runsHooks) {
+    SimulationRuntime simulation = runtimeIfSimulated();
+    if (simulation == null) {
       return false;
     }
-    inside.exit(status, hasHooks);
+    simulation.exit(status, runsHooks);
     return true;
   }
 
@@ -521,11 +524,11 @@ public final class Hooks {
    * threads.
    */
   public static void addExitHook(Thread hook) {
-    present().process().addExitHook(hook);
+    requireRuntime().process().addExitHook(hook);
   }
 
   public static boolean removeExitHook(Thread hook) {
-    return present().process().removeExitHook(hook);
+    return requireRuntime().process().removeExitHook(hook);
   }
 
   /**
@@ -533,12 +536,12 @@ public final class Hooks {
    * Real signals remain with this JVM, so a simulated process receives only the signals that it
    * raises.
    */
-  public static @Nullable Object signalHandler(Object signal, Object wanted) {
+  public static @Nullable Object signalHandler(Object signal, Object handler) {
     SimulatedProcess process = process();
     if (process == null) {
       return null;
     }
-    Object before = process.settings().put(signal.toString(), wanted);
+    Object before = process.settings().put(signal.toString(), handler);
     return before == null ? initialHandler(signal) : before;
   }
 
@@ -549,7 +552,7 @@ public final class Hooks {
   private static Object initialHandler(Object signal) {
     try {
       Class<?> type = Class.forName(SIGNAL_HANDLER);
-      return ENDING_SIGNALS.contains(signal.toString())
+      return TERMINATING_SIGNALS.contains(signal.toString())
           ? Proxy.newProxyInstance(null, new Class<?>[] {type}, new Terminator())
           : type.getField("SIG_DFL").get(null);
     } catch (ReflectiveOperationException e) {
@@ -564,7 +567,7 @@ public final class Hooks {
     @SuppressWarnings("ReferenceEquality") // Implements Object.equals.
     public Object invoke(Object proxy, Method method, Object[] arguments) {
       return switch (method.getName()) {
-        case "handle" -> exit(SIGNALLED + arguments[0].hashCode()); // The signal's number.
+        case "handle" -> exit(SIGNAL_EXIT_BASE + arguments[0].hashCode()); // The signal's number.
         case "equals" -> proxy == arguments[0];
         case "hashCode" -> 0;
         default -> "java.lang.Terminator";
@@ -585,7 +588,8 @@ public final class Hooks {
     if (handler == null || handler.toString().equals("SIG_DFL")) {
       // A signal's hash code is its number. For other signals, the JDK reports that they are
       // unhandled.
-      return ENDING_SIGNALS.contains(signal.toString()) && exit(SIGNALLED + signal.hashCode());
+      return TERMINATING_SIGNALS.contains(signal.toString())
+          && exit(SIGNAL_EXIT_BASE + signal.hashCode());
     }
     if (!handler.toString().equals("SIG_IGN")) {
       new Thread(() -> handle(signal, handler), signal + " handler").start();
@@ -607,7 +611,7 @@ public final class Hooks {
   public static boolean setUncaughtHandler(@Nullable Object handler) {
     SimulatedProcess process = process();
     if (process != null) {
-      process.settings().put(UNCAUGHT, handler == null ? NONE : handler);
+      process.settings().put(UNCAUGHT_HANDLER_KEY, handler == null ? NONE : handler);
     }
     return process != null;
   }
@@ -616,8 +620,9 @@ public final class Hooks {
   public static @Nullable UncaughtExceptionHandler uncaughtHandler() {
     SimulatedProcess process = process();
     return process != null
-            && process.settings().get(UNCAUGHT) instanceof UncaughtExceptionHandler own
-        ? own
+            && process.settings().get(UNCAUGHT_HANDLER_KEY)
+                instanceof UncaughtExceptionHandler handler
+        ? handler
         : null;
   }
 
@@ -654,23 +659,23 @@ public final class Hooks {
     Object known = process.settings().get(name);
     if (known == null) {
       process.settings().put(name, NONE); // Prevents recursion: class loading uses URLs.
-      known = madeHandler(process, protocol);
+      known = createUrlHandler(process, protocol);
       process.settings().put(name, known);
     }
-    return known instanceof URLStreamHandler own ? own : null;
+    return known instanceof URLStreamHandler handler ? handler : null;
   }
 
-  private static Object madeHandler(SimulatedProcess process, String protocol) {
+  private static Object createUrlHandler(SimulatedProcess process, String protocol) {
     if (process.settings().get(URL_FACTORY) instanceof URLStreamHandlerFactory factory) {
-      URLStreamHandler made = factory.createURLStreamHandler(protocol);
-      if (made != null) {
-        return made;
+      URLStreamHandler handler = factory.createURLStreamHandler(protocol);
+      if (handler != null) {
+        return handler;
       }
     }
     String packages = process.properties().getProperty("java.protocol.handler.pkgs", "");
-    for (String one : packages.split("\\|", -1)) {
+    for (String packageName : packages.split("\\|", -1)) {
       try {
-        return Statics.forName(one + "." + protocol + ".Handler", true, process.loader())
+        return Statics.forName(packageName + "." + protocol + ".Handler", true, process.loader())
             .getDeclaredConstructor()
             .newInstance();
       } catch (ReflectiveOperationException unused) {
@@ -705,8 +710,8 @@ public final class Hooks {
     return getProperties().getProperty(name);
   }
 
-  public static @Nullable String getProperty(String name, @Nullable String other) {
-    return getProperties().getProperty(name, other);
+  public static @Nullable String getProperty(String name, @Nullable String defaultValue) {
+    return getProperties().getProperty(name, defaultValue);
   }
 
   public static @Nullable String setProperty(String name, String value) {
@@ -731,7 +736,7 @@ public final class Hooks {
    * programs could observe the timing of garbage collection, which is nondeterministic.
    */
   public static void keep(@Nullable Object referent) {
-    if (inside() != null) {
+    if (runtimeIfSimulated() != null) {
       Statics.keep(referent);
     }
   }
@@ -740,9 +745,10 @@ public final class Hooks {
    * Replaces Cleaner.register, and applies {@link #keep} to the object. An HttpClient, for example,
    * stops its thread when it is collected.
    */
-  public static Cleaner.Cleanable registerRetained(Cleaner cleaner, Object object, Runnable end) {
+  public static Cleaner.Cleanable registerRetained(
+      Cleaner cleaner, Object object, Runnable action) {
     keep(object);
-    return cleaner.register(object, end);
+    return cleaner.register(object, action);
   }
 
   /**
@@ -763,30 +769,32 @@ public final class Hooks {
   }
 
   /**
-   * Replaces Cleaner.register for timers, executors and sockets, so that {@code end} runs only when
-   * the program closes {@code object}. The JDK's Cleaner would also run it after garbage
+   * Replaces Cleaner.register for timers, executors and sockets, so that {@code action} runs only
+   * when the program closes {@code object}. The JDK's Cleaner would also run it after garbage
    * collection, on a thread outside the simulation. It would also retain forever a timer that its
    * own tasks reference, and with it the whole process.
    */
-  public static Cleaner.Cleanable whenClosed(Cleaner cleaner, Object object, Runnable end) {
-    return inside() == null ? cleaner.register(object, end) : new Closing(end);
+  public static Cleaner.Cleanable whenClosed(Cleaner cleaner, Object object, Runnable action) {
+    return runtimeIfSimulated() == null
+        ? cleaner.register(object, action)
+        : new ExplicitCleanable(action);
   }
 
   /** A Cleanable that runs its action at most once, like the JDK's. */
-  private static final class Closing implements Cleaner.Cleanable {
+  private static final class ExplicitCleanable implements Cleaner.Cleanable {
 
     private @Nullable Runnable end;
 
-    Closing(Runnable end) {
-      this.end = end;
+    ExplicitCleanable(Runnable action) {
+      this.end = action;
     }
 
     @Override
     public void clean() {
-      Runnable once = end;
+      Runnable pending = end;
       end = null;
-      if (once != null) {
-        once.run();
+      if (pending != null) {
+        pending.run();
       }
     }
   }
@@ -796,7 +804,7 @@ public final class Hooks {
    * sockets and clocks. Most systems can run without it.
    */
   public static void load(String file) {
-    if (inside() != null) {
+    if (runtimeIfSimulated() != null) {
       throw new UnsatisfiedLinkError(file + ": there is no native code in a simulation");
     }
     System.load(file);
@@ -804,7 +812,7 @@ public final class Hooks {
 
   /** Replaces System.loadLibrary. See {@link #load}. */
   public static void loadLibrary(String name) {
-    if (inside() != null) {
+    if (runtimeIfSimulated() != null) {
       throw new UnsatisfiedLinkError(name + ": there is no native code in a simulation");
     }
     System.loadLibrary(name);
@@ -820,10 +828,10 @@ public final class Hooks {
     refuse("a program of its own");
   }
 
-  static void refuse(String what) throws IOException {
+  static void refuse(String feature) throws IOException {
     SimulatedProcess process = process();
     if (process != null) {
-      process.refuse(what);
+      process.refuse(feature);
     }
   }
 
@@ -831,8 +839,8 @@ public final class Hooks {
 
   /** Initializes all classes that the hooks need. Called once, before any world is set. */
   public static void prepare() {
-    Hashes.find();
-    Monitors.find();
+    IdentityHashes.locateGenerator();
+    MonitorHooks.locateOwnerField();
     Jdk.carrier();
     Jdk.backing(Thread.currentThread());
     ByteBuffer.allocateDirect(1); // The JDK reads its direct memory limit on the first allocation.
@@ -843,7 +851,7 @@ public final class Hooks {
    * Creates the virtual thread that runs {@code task}, and makes it back {@code platform} unless
    * that is null.
    */
-  public static Thread virtual(
+  public static Thread newVirtualThread(
       Executor scheduler, String name, Runnable task, @Nullable Thread platform) {
     Thread virtual = Jdk.virtual(scheduler, name, 0, task);
     if (platform != null) {
@@ -860,14 +868,14 @@ public final class Hooks {
 
   /** Returns the event loop's carrier for the current thread, or null if it does not run on one. */
   public static @Nullable Carrier carrier() {
-    return Jdk.carrier() instanceof Carrier own ? own : null;
+    return Jdk.carrier() instanceof Carrier carrier ? carrier : null;
   }
 
   /**
    * Clears the references held by a thread that will never run again, because the JVM retains
    * forever any thread that waits for a monitor.
    */
-  public static void drop(Thread virtual) {
+  public static void discardThread(Thread virtual) {
     Jdk.setState(virtual, TERMINATED);
     Jdk.dropStack(virtual);
     Jdk.dropScheduler(virtual);

@@ -144,9 +144,9 @@ public final class Jdk {
   public static native void setName(Class<?> type, String name);
 
   /** Returns the identity hash state that is attached to a class, or null. */
-  public static native @Nullable Hashes hashes(Class<?> type);
+  public static native @Nullable IdentityHashes hashes(Class<?> type);
 
-  public static native void setHashes(Class<?> type, Hashes hashes);
+  public static native void setHashes(Class<?> type, IdentityHashes hashes);
 
   public static native void setNumber(FileDescriptor file, int number);
 

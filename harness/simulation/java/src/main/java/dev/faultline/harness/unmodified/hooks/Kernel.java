@@ -110,9 +110,15 @@ public interface Kernel {
 
   void disconnect(FileDescriptor file, boolean ipv6) throws IOException;
 
-  int join(boolean joins, FileDescriptor file, int group, int at, int source) throws IOException;
+  int join(boolean joins, FileDescriptor file, int group, int networkInterface, int source)
+      throws IOException;
 
-  int join(boolean joins, FileDescriptor file, byte[] group, int at, byte @Nullable [] source)
+  int join(
+      boolean joins,
+      FileDescriptor file,
+      byte[] group,
+      int networkInterface,
+      byte @Nullable [] source)
       throws IOException;
 
   void setMulticastHost(FileDescriptor file, int host) throws IOException;
@@ -161,7 +167,7 @@ public interface Kernel {
   /**
    * Waits for events, writes them to native memory, and returns their number. See epoll_wait(2).
    */
-  int select(int selector, long address, int most, int timeoutMillis) throws IOException;
+  int select(int selector, long address, int maxEvents, int timeoutMillis) throws IOException;
 
   /** Parks a virtual thread until {@code file} may be ready. The caller must then check again. */
   void park(int file, int events, long nanos);

@@ -25,10 +25,10 @@ public final class Links {
   private static final MethodHandle SLOT;
 
   static {
-    MethodHandles.Lookup own = MethodHandles.lookup();
+    MethodHandles.Lookup lookup = MethodHandles.lookup();
     try {
-      TARGET = own.findVirtual(Links.class, "target", MethodType.methodType(MethodHandle.class));
-      SLOT = own.findVirtual(Statics.class, "slot", MethodType.methodType(int.class));
+      TARGET = lookup.findVirtual(Links.class, "target", MethodType.methodType(MethodHandle.class));
+      SLOT = lookup.findVirtual(Statics.class, "slot", MethodType.methodType(int.class));
     } catch (ReflectiveOperationException e) {
       throw new LinkageError(e.getMessage(), e);
     }
@@ -47,11 +47,11 @@ public final class Links {
       String name,
       Object type,
       MethodHandle bootstrap,
-      @Nullable Object[] others) {
+      @Nullable Object[] bootstrapArguments) {
     this.bootstrap = bootstrap;
-    this.constant = type instanceof Class<?> one ? one : null;
+    this.constant = type instanceof Class<?> constantClass ? constantClass : null;
     arguments.addAll(List.of(caller, name, type));
-    arguments.addAll(Arrays.asList(others));
+    arguments.addAll(Arrays.asList(bootstrapArguments));
   }
 
   /**
@@ -63,8 +63,8 @@ public final class Links {
       String name,
       MethodType type,
       MethodHandle bootstrap,
-      @Nullable Object... others) {
-    return new Links(caller, name, type, bootstrap, others).site(type);
+      @Nullable Object... bootstrapArguments) {
+    return new Links(caller, name, type, bootstrap, bootstrapArguments).site(type);
   }
 
   /**
@@ -76,8 +76,8 @@ public final class Links {
       String name,
       MethodType type,
       MethodHandle bootstrap,
-      @Nullable Object... others) {
-    return new Links(caller, name, type.returnType(), bootstrap, others).site(type);
+      @Nullable Object... bootstrapArguments) {
+    return new Links(caller, name, type.returnType(), bootstrap, bootstrapArguments).site(type);
   }
 
   private CallSite site(MethodType type) {
@@ -87,16 +87,16 @@ public final class Links {
 
   @SuppressWarnings("UnusedMethod") // Called through TARGET.
   private MethodHandle target() throws Throwable {
-    Object own = targets[Statics.process];
-    if (own == null) {
-      Object made = bootstrap.invokeWithArguments(arguments);
-      own =
+    Object linked = targets[Statics.process];
+    if (linked == null) {
+      Object result = bootstrap.invokeWithArguments(arguments);
+      linked =
           constant == null
-              ? ((CallSite) made).dynamicInvoker()
-              : MethodHandles.constant(constant, made);
-      targets[Statics.process] = own;
+              ? ((CallSite) result).dynamicInvoker()
+              : MethodHandles.constant(constant, result);
+      targets[Statics.process] = linked;
     }
-    return (MethodHandle) own;
+    return (MethodHandle) linked;
   }
 
   // Static fields.
@@ -111,7 +111,7 @@ public final class Links {
       return null;
     }
     try {
-      Class<?> kind = field instanceof Field known ? known.getType() : Jdk.fieldType(field);
+      Class<?> kind = field instanceof Field reflected ? reflected.getType() : Jdk.fieldType(field);
       Field slots =
           type.getDeclaredField(
               Statics.perProcessFieldName(field.getName(), kind.descriptorString()));
@@ -147,22 +147,22 @@ public final class Links {
   }
 
   /** Like {@link #handle}, but returns a VarHandle, which supports all access modes. */
-  static @Nullable VarHandle variable(Member field) {
+  static @Nullable VarHandle varHandle(Member field) {
     Object slots = slots(field);
     if (slots == null) {
       return null;
     }
     VarHandle element = MethodHandles.arrayElementVarHandle(slots.getClass());
-    VarHandle own =
+    VarHandle handle =
         Jdk.collectCoordinates(
             Jdk.insertCoordinates(element, 0, new Object[] {slots}), 0, slotGetter(field));
     Class<?> type = Jdk.fieldType(field);
-    MethodHandle same = MethodHandles.identity(Object.class);
+    MethodHandle identity = MethodHandles.identity(Object.class);
     return type.isPrimitive()
-        ? own
+        ? handle
         : Jdk.filterValue(
-            own,
-            same.asType(MethodType.methodType(Object.class, type)),
-            same.asType(MethodType.methodType(type, Object.class)));
+            handle,
+            identity.asType(MethodType.methodType(Object.class, type)),
+            identity.asType(MethodType.methodType(type, Object.class)));
   }
 }

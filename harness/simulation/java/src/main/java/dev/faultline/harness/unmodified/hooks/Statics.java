@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class Statics {
 
   /** The number of process slots, which limits how many processes can be alive at once. */
-  public static final int PROCESSES = 64;
+  public static final int MAX_PROCESSES = 64;
 
   /** The name of the generated method that initializes a class for the current process. */
-  public static final String USE = "faultline$use";
+  public static final String INIT_CHECK_METHOD = "faultline$use";
 
   /** The name to which a shared class's static initializer is renamed. */
   public static final String INITIALIZER = "faultline$initializer";
@@ -41,27 +41,27 @@ public final class Statics {
    * The number of steps left until the running thread is preempted. A step is a loop iteration, or
    * a memory access that other threads may see immediately.
    */
-  public static int steps = Integer.MAX_VALUE;
+  public static int stepsLeft = Integer.MAX_VALUE;
 
   /** Whether an access to a non-final, non-volatile static field also counts as a step. */
-  public static boolean countPlain;
+  public static boolean countsPlainAccesses;
 
   /**
    * The running thread's nesting depth in the program's class loader methods and in compute methods
    * of concurrent maps. Preemption is disabled while it is positive.
    */
-  public static int loading;
+  public static int noPreemptionDepth;
 
   /**
    * The running thread's nesting depth in the program's class loader methods. Steps are not counted
    * there, because the order in which the JVM loads classes depends on its internal order of
    * methods, which varies between runs.
    */
-  public static int loaders;
+  public static int classLoaderDepth;
 
   /**
-   * The value that is restored to {@link #steps} when the thread leaves its outermost class loader
-   * method.
+   * The value that is restored to {@link #stepsLeft} when the thread leaves its outermost class
+   * loader method.
    */
   public static int stepsAfterLoading;
 
@@ -69,9 +69,9 @@ public final class Statics {
    * All per-process arrays. The references are weak, so that the arrays of plugin classes are
    * collected with their process.
    */
-  private static final Queue<WeakReference<Object>> ALL = new ConcurrentLinkedQueue<>();
+  private static final Queue<WeakReference<Object>> SLOT_ARRAYS = new ConcurrentLinkedQueue<>();
 
-  private static final ClassValue<Statics> OF =
+  private static final ClassValue<Statics> BY_CLASS =
       new ClassValue<>() {
         @Override
         protected Statics computeValue(Class<?> type) {
@@ -96,10 +96,10 @@ public final class Statics {
 
   private final Object[] monitors = (Object[]) newSlots('L');
   private final Object[] constants = (Object[]) newSlots('L');
-  private final Object[] directories = (Object[]) newSlots('L');
+  private final Object[] enumDirectories = (Object[]) newSlots('L');
 
   /** For each process, the threads that are waiting for another thread to initialize the class. */
-  private final @Nullable Object[] waiting = (@Nullable Object[]) newSlots('L');
+  private final @Nullable Object[] waiters = (@Nullable Object[]) newSlots('L');
 
   private Statics(Class<?> type) {
     this.type = type;
@@ -111,42 +111,42 @@ public final class Statics {
   }
 
   /** Returns the per-process state of the lookup's class. */
-  public static Statics of(MethodHandles.Lookup own) {
-    return of(own.lookupClass());
+  public static Statics of(MethodHandles.Lookup lookup) {
+    return of(lookup.lookupClass());
   }
 
   static Statics of(Class<?> type) {
-    return OF.get(type);
+    return BY_CLASS.get(type);
   }
 
   /** Counts a step, and preempts the running thread if its budget is used up. */
   public static void step() {
-    if (--steps <= 0) {
+    if (--stepsLeft <= 0) {
       Hooks.maybePreempt();
     }
   }
 
   /** Counts an access to a non-final, non-volatile static field as a step, if that is enabled. */
   public static void plainStep() {
-    if (countPlain) {
+    if (countsPlainAccesses) {
       step();
     }
   }
 
-  public static void beginLoading() {
-    loading += Hooks.isSimulated() ? 1 : 0;
+  public static void disablePreemption() {
+    noPreemptionDepth += Hooks.isSimulated() ? 1 : 0;
   }
 
-  public static void endLoading() {
-    loading -= Hooks.isSimulated() ? 1 : 0;
+  public static void enablePreemption() {
+    noPreemptionDepth -= Hooks.isSimulated() ? 1 : 0;
   }
 
   /** Called on entry to a class loader method. Suspends preemption and step counting. */
   public static void enterLoader() {
     if (Hooks.isSimulated()) {
-      loading++;
-      if (loaders++ == 0) {
-        countSteps(steps);
+      noPreemptionDepth++;
+      if (classLoaderDepth++ == 0) {
+        setStepBudget(stepsLeft);
       }
     }
   }
@@ -154,17 +154,17 @@ public final class Statics {
   /** Called on exit from a class loader method. */
   public static void leaveLoader() {
     if (Hooks.isSimulated()) {
-      loading--;
-      if (--loaders == 0) {
-        steps = stepsAfterLoading;
+      noPreemptionDepth--;
+      if (--classLoaderDepth == 0) {
+        stepsLeft = stepsAfterLoading;
       }
     }
   }
 
-  /** Sets the running thread's step budget to {@code most}. */
-  public static void countSteps(int most) {
-    stepsAfterLoading = most;
-    steps = loaders == 0 ? most : Integer.MAX_VALUE;
+  /** Sets the running thread's step budget to {@code budget}. */
+  public static void setStepBudget(int budget) {
+    stepsAfterLoading = budget;
+    stepsLeft = classLoaderDepth == 0 ? budget : Integer.MAX_VALUE;
   }
 
   /**
@@ -172,40 +172,40 @@ public final class Statics {
    * type descriptor.
    */
   public static Object newSlots(char kind) {
-    Object made =
+    Object slots =
         switch (kind) {
-          case 'Z' -> new boolean[PROCESSES];
-          case 'B' -> new byte[PROCESSES];
-          case 'C' -> new char[PROCESSES];
-          case 'S' -> new short[PROCESSES];
-          case 'I' -> new int[PROCESSES];
-          case 'J' -> new long[PROCESSES];
-          case 'F' -> new float[PROCESSES];
-          case 'D' -> new double[PROCESSES];
-          default -> new Object[PROCESSES];
+          case 'Z' -> new boolean[MAX_PROCESSES];
+          case 'B' -> new byte[MAX_PROCESSES];
+          case 'C' -> new char[MAX_PROCESSES];
+          case 'S' -> new short[MAX_PROCESSES];
+          case 'I' -> new int[MAX_PROCESSES];
+          case 'J' -> new long[MAX_PROCESSES];
+          case 'F' -> new float[MAX_PROCESSES];
+          case 'D' -> new double[MAX_PROCESSES];
+          default -> new Object[MAX_PROCESSES];
         };
-    ALL.add(new WeakReference<>(made));
-    return made;
+    SLOT_ARRAYS.add(new WeakReference<>(slots));
+    return slots;
   }
 
   /**
-   * Clears slot {@code ended} in all per-process arrays, so that the next process in that slot sees
+   * Clears slot {@code slot} in all per-process arrays, so that the next process in that slot sees
    * uninitialized classes.
    */
-  public static void forget(int ended) {
-    ALL.removeIf(reference -> reference.refersTo(null));
-    for (WeakReference<Object> reference : ALL) {
+  public static void clearSlot(int slot) {
+    SLOT_ARRAYS.removeIf(reference -> reference.refersTo(null));
+    for (WeakReference<Object> reference : SLOT_ARRAYS) {
       switch (reference.get()) { // There are tens of thousands, so reflection would be too slow.
         case null -> {} // It has just been collected.
-        case Object[] all -> Arrays.fill(all, ended, ended + 1, null);
-        case boolean[] all -> all[ended] = false;
-        case int[] all -> all[ended] = 0;
-        case long[] all -> all[ended] = 0;
-        case byte[] all -> all[ended] = 0;
-        case char[] all -> all[ended] = 0;
-        case short[] all -> all[ended] = 0;
-        case float[] all -> all[ended] = 0;
-        case double[] all -> all[ended] = 0;
+        case Object[] all -> Arrays.fill(all, slot, slot + 1, null);
+        case boolean[] all -> all[slot] = false;
+        case int[] all -> all[slot] = 0;
+        case long[] all -> all[slot] = 0;
+        case byte[] all -> all[slot] = 0;
+        case char[] all -> all[slot] = 0;
+        case short[] all -> all[slot] = 0;
+        case float[] all -> all[slot] = 0;
+        case double[] all -> all[slot] = 0;
         default -> throw new AssertionError();
       }
     }
@@ -245,7 +245,7 @@ public final class Statics {
         if (state == FAILED) {
           throw new NoClassDefFoundError("Could not initialize class " + type.getName());
         }
-        waiting().add(self);
+        waiters().add(self);
       }
       LockSupport.park(this);
     }
@@ -260,8 +260,8 @@ public final class Statics {
     synchronized (this) {
       states[process] = failure == null ? null : FAILED;
       isReady[process] = failure == null;
-      all = waiting();
-      waiting[process] = null;
+      all = waiters();
+      waiters[process] = null;
     }
     all.forEach(LockSupport::unpark);
     if (failure instanceof Error error) {
@@ -273,11 +273,11 @@ public final class Statics {
   }
 
   @SuppressWarnings("unchecked")
-  private List<Thread> waiting() {
-    Object all = waiting[process];
+  private List<Thread> waiters() {
+    Object all = waiters[process];
     if (all == null) {
       all = new ArrayList<Thread>();
-      waiting[process] = all;
+      waiters[process] = all;
     }
     return (List<Thread>) all;
   }
@@ -304,9 +304,9 @@ public final class Statics {
 
   /** Initializes {@code type} for the current process, and returns it. */
   public static Class<?> initialized(Class<?> type) {
-    if (OF.get(type).isShared && !type.isArray()) {
+    if (BY_CLASS.get(type).isShared && !type.isArray()) {
       try {
-        call(type, USE);
+        invokeStatic(type, INIT_CHECK_METHOD);
       } catch (NoSuchMethodException unused) {
         // The class has no per-process state.
       }
@@ -314,7 +314,7 @@ public final class Statics {
     return type;
   }
 
-  private static Object call(Class<?> type, String name) throws NoSuchMethodException {
+  private static Object invokeStatic(Class<?> type, String name) throws NoSuchMethodException {
     Method method = type.getDeclaredMethod(name);
     method.setAccessible(true);
     try {
@@ -344,7 +344,7 @@ public final class Statics {
    * class, or else the object itself.
    */
   public static Object monitor(Object object) {
-    return object instanceof Class<?> type ? OF.get(type).monitorOfClass() : object;
+    return object instanceof Class<?> type ? BY_CLASS.get(type).monitorOfClass() : object;
   }
 
   /** Replaces {@link Object#wait(long, int)}, so that it waits on the {@link #monitor}. */
@@ -359,12 +359,12 @@ public final class Statics {
     if (!isShared) {
       return type;
     }
-    Object own = monitors[process];
-    if (own == null) {
-      own = new Object();
-      monitors[process] = own;
+    Object cached = monitors[process];
+    if (cached == null) {
+      cached = new Object();
+      monitors[process] = cached;
     }
-    return own;
+    return cached;
   }
 
   /**
@@ -374,20 +374,20 @@ public final class Statics {
     if (type.getClassLoader() == null || !type.isEnum()) {
       return null;
     }
-    Statics of = OF.get(type);
-    if (!of.isShared) {
+    Statics statics = BY_CLASS.get(type);
+    if (!statics.isShared) {
       return null;
     }
-    Object own = of.constants[process];
-    if (own == null) {
+    Object cached = statics.constants[process];
+    if (cached == null) {
       try {
-        own = call(type, "values");
+        cached = invokeStatic(type, "values");
       } catch (NoSuchMethodException unused) {
         return null;
       }
-      of.constants[process] = own;
+      statics.constants[process] = cached;
     }
-    return (Object[]) own;
+    return (Object[]) cached;
   }
 
   /**
@@ -395,36 +395,36 @@ public final class Statics {
    * correct.
    */
   @SuppressWarnings("unchecked")
-  static @Nullable Map<String, Object> directory(Class<?> type) {
+  static @Nullable Map<String, Object> enumConstantsByName(Class<?> type) {
     Object[] all = constants(type);
     if (all == null) {
       return null;
     }
-    Statics of = OF.get(type);
-    Object own = of.directories[process];
-    if (own == null) {
-      Map<String, Object> named = new LinkedHashMap<>();
-      for (Object one : all) {
-        named.put(((Enum<?>) one).name(), one);
+    Statics statics = BY_CLASS.get(type);
+    Object cached = statics.enumDirectories[process];
+    if (cached == null) {
+      Map<String, Object> byName = new LinkedHashMap<>();
+      for (Object constant : all) {
+        byName.put(((Enum<?>) constant).name(), constant);
       }
-      own = named;
-      of.directories[process] = own;
+      cached = byName;
+      statics.enumDirectories[process] = cached;
     }
-    return (Map<String, Object>) own;
+    return (Map<String, Object>) cached;
   }
 
   /** Maps enum constants in an annotation value to those of the current process. */
   @SuppressWarnings({"unchecked", "rawtypes"})
-  static @Nullable Object ofAnnotation(@Nullable Object value) {
+  static @Nullable Object mapAnnotationValue(@Nullable Object value) {
     if (value instanceof Enum<?> constant) {
       return Enum.valueOf((Class) constant.getDeclaringClass(), constant.name());
     }
     if (value instanceof Enum<?>[] all) {
-      Object[] own = all.clone();
-      for (int i = 0; i < own.length; i++) {
-        own[i] = Objects.requireNonNull(ofAnnotation(own[i]));
+      Object[] mapped = all.clone();
+      for (int i = 0; i < mapped.length; i++) {
+        mapped[i] = Objects.requireNonNull(mapAnnotationValue(mapped[i]));
       }
-      return own;
+      return mapped;
     }
     return value;
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Threads {
 
   /** The platform threads of one process. Threads of other processes are invisible to it. */
-  public interface Table {
+  public interface ThreadTable {
 
     /** Returns the live threads, in the order in which they started. */
     List<Thread> live();
@@ -50,7 +50,7 @@ public final class Threads {
     return Hooks.isSimulated() && !showsRealThreads;
   }
 
-  private static Table table() {
+  private static ThreadTable table() {
     return Objects.requireNonNull(Hooks.process()).threads();
   }
 

@@ -39,7 +39,7 @@ final class Credentials {
    * links in {@code /proc/PID} of any process outside its node.
    */
   static void enterUserNamespace(InjectedCalls calls) throws IOException {
-    calls.require("CLONE_NEWUSER", UNSHARE, CLONE_NEWUSER);
+    calls.callOrThrow("CLONE_NEWUSER", UNSHARE, CLONE_NEWUSER);
     Path process = Path.of("/proc", Integer.toString(calls.pid()));
     Files.writeString(process.resolve("setgroups"), "deny");
     Files.writeString(process.resolve("uid_map"), idMap("uid_map", UID));
@@ -47,9 +47,9 @@ final class Credentials {
   }
 
   /** Root maps every id to itself. An ordinary user may map only their own id. */
-  private static String idMap(String file, int own) throws IOException {
+  private static String idMap(String file, int effectiveId) throws IOException {
     if (UID != 0) {
-      return FileMetadata.UID + " " + Integer.toUnsignedString(own) + " 1\n";
+      return FileMetadata.UID + " " + Integer.toUnsignedString(effectiveId) + " 1\n";
     }
     return Files.readAllLines(Path.of("/proc/self", file)).stream()
         .map(line -> line.strip().split(" +", -1))
@@ -67,8 +67,8 @@ final class Credentials {
     return hostId(gid, GID);
   }
 
-  private static int hostId(int id, int own) {
-    return UID == 0 ? id : id == OVERFLOW_ID ? 0 : own;
+  private static int hostId(int id, int effectiveId) {
+    return UID == 0 ? id : id == OVERFLOW_ID ? 0 : effectiveId;
   }
 
   /**
@@ -77,19 +77,19 @@ final class Credentials {
    * mount nor Landlock.
    */
   static void dropCapabilities(InjectedCalls calls) throws IOException {
-    calls.require("PR_SET_NO_NEW_PRIVS", PRCTL, PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+    calls.callOrThrow("PR_SET_NO_NEW_PRIVS", PRCTL, PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     long held = UID == 0 ? effectiveCapabilities(calls.pid()) : 0;
     if (held != 0) { // Otherwise execve(2) would give root its capabilities back.
       int bits = SECBIT_NOROOT | SECBIT_NOROOT_LOCKED;
-      calls.require("PR_SET_SECUREBITS", PRCTL, PR_SET_SECUREBITS, bits, 0, 0, 0);
+      calls.callOrThrow("PR_SET_SECUREBITS", PRCTL, PR_SET_SECUREBITS, bits, 0, 0, 0);
     }
     int retained = (int) held & (1 << CAP_DAC_OVERRIDE);
     ByteBuffer header = Structs.allocate(2 * Integer.BYTES).putInt(LINUX_CAPABILITY_VERSION_3);
     ByteBuffer sets =
         Structs.allocate(6 * Integer.BYTES).putInt(retained).putInt(retained).putInt(retained);
-    calls.require(retained, CAPSET, calls.struct(header), calls.struct(sets));
+    calls.callOrThrow(retained, CAPSET, calls.copyStruct(header), calls.copyStruct(sets));
     if (retained != 0) {
-      calls.require(
+      calls.callOrThrow(
           "PR_CAP_AMBIENT", PRCTL, PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, CAP_DAC_OVERRIDE, 0, 0);
     }
   }

@@ -63,7 +63,7 @@ public final class FileMetadata {
   private record Key(long device, long inode) {}
 
   /** A file's virtual inode number, and its timestamp when a program first saw it. */
-  private record Seen(long inode, long nanos) {}
+  private record VirtualInode(long inode, long firstSeenNanos) {}
 
   private final long createdNanos;
   private final int owner;
@@ -71,7 +71,7 @@ public final class FileMetadata {
   /** The parents of the data directory, whose creation time may equal its own. */
   private final Set<Key> ancestors = new LinkedHashSet<>();
 
-  private final Map<Key, Seen> seen = new LinkedHashMap<>();
+  private final Map<Key, VirtualInode> virtualInodes = new LinkedHashMap<>();
   private final Map<Long, Integer> devices = new LinkedHashMap<>();
 
   /** The mtimes that programs set explicitly, which must not be mistaken for host time. */
@@ -148,11 +148,12 @@ public final class FileMetadata {
 
   /** Returns a file's virtual inode number. Numbers are assigned in the order of first use. */
   public long virtualInode(long onDevice, long inode, long nowNanos) {
-    return seen(new Key(onDevice, inode), nowNanos).inode;
+    return lookUpOrAssign(new Key(onDevice, inode), nowNanos).inode;
   }
 
-  private Seen seen(Key key, long nowNanos) {
-    return seen.computeIfAbsent(key, _ -> new Seen(seen.size() + 2L, nowNanos));
+  private VirtualInode lookUpOrAssign(Key key, long nowNanos) {
+    return virtualInodes.computeIfAbsent(
+        key, _ -> new VirtualInode(virtualInodes.size() + 2L, nowNanos));
   }
 
   /**
@@ -167,7 +168,7 @@ public final class FileMetadata {
     if (!isCreatedByNode && (type != S_IFREG || nanos >= createdNanos)) {
       nanos = 0; // The kernel or other host processes may change this timestamp.
     }
-    Seen known = seen(key(statx), nanos);
+    VirtualInode known = lookUpOrAssign(key(statx), nanos);
     int minor = devices.computeIfAbsent(device(statx, STX_DEV_MAJOR), _ -> devices.size() + 1);
     if (isCreatedByNode || (owner != 0 && statx.getInt(STX_UID) == owner)) {
       statx.putInt(STX_UID, UID).putInt(STX_GID, UID);
@@ -189,7 +190,7 @@ public final class FileMetadata {
     for (int offset : new int[] {STX_ATIME, STX_MTIME, STX_CTIME}) {
       putTimestamp(statx, offset, nanos);
     }
-    putTimestamp(statx, STX_BTIME, Math.min(known.nanos, nanos));
+    putTimestamp(statx, STX_BTIME, Math.min(known.firstSeenNanos, nanos));
   }
 
   private static void putTimestamp(ByteBuffer statx, int offset, long nanos) {

@@ -55,23 +55,24 @@ final class Landlock {
             | LANDLOCK_ACCESS_FS_TRUNCATE
             | (ABI >= IOCTL_DEV_ABI ? LANDLOCK_ACCESS_FS_IOCTL_DEV : 0);
     long allAccess = fileAccess | DIRECTORY_ACCESS;
-    long attributes = calls.struct(Structs.allocate(Long.BYTES).putLong(allAccess));
-    long ruleset = calls.require("", LANDLOCK_CREATE_RULESET, attributes, Long.BYTES, 0);
+    long attributes = calls.copyStruct(Structs.allocate(Long.BYTES).putLong(allAccess));
+    long ruleset = calls.callOrThrow("", LANDLOCK_CREATE_RULESET, attributes, Long.BYTES, 0);
     allow(calls, ruleset, view.writable(), allAccess);
     allow(calls, ruleset, view.directories().mounts().values(), allAccess);
     allow(calls, ruleset, files, fileAccess);
     allow(calls, ruleset, FileSystemView.DEVICES, fileAccess);
-    calls.require("", LANDLOCK_RESTRICT_SELF, ruleset, 0);
+    calls.callOrThrow("", LANDLOCK_RESTRICT_SELF, ruleset, 0);
   }
 
   private static void allow(InjectedCalls calls, long ruleset, Iterable<Path> paths, long access)
       throws IOException {
     for (Path path : paths) {
-      long fd = calls.require(path, OPENAT, AT_FDCWD, calls.string(path), O_PATH | O_CLOEXEC, 0);
+      long fd =
+          calls.callOrThrow(path, OPENAT, AT_FDCWD, calls.copyString(path), O_PATH | O_CLOEXEC, 0);
       ByteBuffer rule =
           Structs.allocate(Long.BYTES + Integer.BYTES).putLong(access).putInt((int) fd);
-      calls.require(
-          path, LANDLOCK_ADD_RULE, ruleset, LANDLOCK_RULE_PATH_BENEATH, calls.struct(rule), 0);
+      calls.callOrThrow(
+          path, LANDLOCK_ADD_RULE, ruleset, LANDLOCK_RULE_PATH_BENEATH, calls.copyStruct(rule), 0);
     }
   }
 }

@@ -16,13 +16,13 @@ import java.util.random.RandomGenerator;
 /** The disk of a machine that runs a Linux program, and the other state that outlives a process. */
 public final class LinuxDisk extends ProgramDisk {
 
-  private static final long LONGEST_STALL_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long MAX_STALL_NANOS = Duration.ofSeconds(2).toNanos();
 
   /**
    * The limit for one in {@link #OUTAGES_ONE_IN} stalls. It is long enough for the other nodes to
    * elect a new leader, and for the old leader's leases to expire.
    */
-  private static final long LONGEST_OUTAGE_NANOS = Duration.ofSeconds(15).toNanos();
+  private static final long MAX_OUTAGE_NANOS = Duration.ofSeconds(15).toNanos();
 
   private static final int OUTAGES_ONE_IN = 4;
 
@@ -37,11 +37,11 @@ public final class LinuxDisk extends ProgramDisk {
   public LinuxDisk(
       Path directory,
       RandomGenerator random,
-      SimulatorFaultRates world,
+      SimulatorFaultRates faultRates,
       boolean tracksWrites,
       Runnable onPowerLoss)
       throws IOException {
-    super(directory, sparseFiles(), random, world, tracksWrites, onPowerLoss);
+    super(directory, sparseFiles(), random, faultRates, tracksWrites, onPowerLoss);
     this.metadata = new FileMetadata(model().directory());
   }
 
@@ -103,16 +103,16 @@ public final class LinuxDisk extends ProgramDisk {
    */
   public long beginSyncNanos() {
     countSync();
-    long stallNanos = world().occurs(SimulatorFault.STALL, random()) ? stall(stallNanos()) : 0;
+    long stallNanos = faultRates().occurs(SimulatorFault.STALL, random()) ? stall(stallNanos()) : 0;
     if (tracksWrites()) {
-      mayLosePower();
+      maybeLosePower();
     }
-    return random().nextLong(world().syncNanos()) + 1 + stallNanos;
+    return random().nextLong(faultRates().maxSyncNanos()) + 1 + stallNanos;
   }
 
   private long stallNanos() {
     boolean isOutage = random().nextInt(OUTAGES_ONE_IN) == 0;
-    return random().nextLong(isOutage ? LONGEST_OUTAGE_NANOS : LONGEST_STALL_NANOS);
+    return random().nextLong(isOutage ? MAX_OUTAGE_NANOS : MAX_STALL_NANOS);
   }
 
   @Override

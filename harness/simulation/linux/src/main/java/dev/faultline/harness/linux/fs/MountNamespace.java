@@ -31,7 +31,7 @@ import java.util.Map;
 final class MountNamespace {
 
   /** A bind mount that is not attached yet. */
-  private record Detached(long fd, Path target) {}
+  private record DetachedMount(long fd, Path target) {}
 
   private final InjectedCalls calls;
 
@@ -45,7 +45,7 @@ final class MountNamespace {
    * @param files single files that stay writable
    */
   static void enter(InjectedCalls calls, FileSystemView view, List<Path> files) throws IOException {
-    calls.require("CLONE_NEWNS", UNSHARE, CLONE_NEWNS);
+    calls.callOrThrow("CLONE_NEWNS", UNSHARE, CLONE_NEWNS);
     new MountNamespace(calls).build(view, files);
   }
 
@@ -54,21 +54,21 @@ final class MountNamespace {
     setAttributes(AT_FDCWD, "/", 0, MS_PRIVATE);
 
     // 1. Clone what stays writable, and the allowed devices.
-    List<Detached> below = new ArrayList<>();
+    List<DetachedMount> lowerMounts = new ArrayList<>();
     for (Map.Entry<Path, Path> mount : view.directories().mounts().entrySet()) {
-      below.add(bind(mount.getValue(), mount.getKey()));
+      lowerMounts.add(bind(mount.getValue(), mount.getKey()));
     }
-    List<Detached> above = new ArrayList<>();
+    List<DetachedMount> upperMounts = new ArrayList<>();
     for (Path path : view.writable()) {
-      above.add(bind(path, path));
+      upperMounts.add(bind(path, path));
     }
     for (Path path : files) {
-      above.add(bind(path, path));
+      upperMounts.add(bind(path, path));
     }
     for (Path path : FileSystemView.DEVICES) {
-      Detached device = bind(path, path);
+      DetachedMount device = bind(path, path);
       setAttributes(device.fd, "", MOUNT_ATTR_RDONLY, 0); // Allows write(2), but not chmod(2).
-      above.add(device);
+      upperMounts.add(device);
     }
 
     // 2. Make every mount of the host read-only, including /proc and /sys.
@@ -78,15 +78,15 @@ final class MountNamespace {
     for (Path entry : view.passedThrough()) {
       if (Files.exists(entry)) {
         createMountPoint(view.inBackingDirectory(entry), Files.isDirectory(entry));
-        below.add(bind(entry, entry));
+        lowerMounts.add(bind(entry, entry));
       }
     }
 
     // 4. Attach everything, outer directories first.
-    for (Detached mount : below) {
+    for (DetachedMount mount : lowerMounts) {
       attach(mount);
     }
-    for (Detached mount : above) {
+    for (DetachedMount mount : upperMounts) {
       attach(mount);
     }
   }
@@ -97,32 +97,32 @@ final class MountNamespace {
     }
   }
 
-  private Detached bind(Path source, Path target) throws IOException {
+  private DetachedMount bind(Path source, Path target) throws IOException {
     int flags = OPEN_TREE_CLONE | AT_RECURSIVE | O_CLOEXEC;
-    return new Detached(
-        calls.require(source, OPEN_TREE, AT_FDCWD, calls.string(source), flags), target);
+    return new DetachedMount(
+        calls.callOrThrow(source, OPEN_TREE, AT_FDCWD, calls.copyString(source), flags), target);
   }
 
-  private void attach(Detached mount) throws IOException {
-    calls.require(
+  private void attach(DetachedMount mount) throws IOException {
+    calls.callOrThrow(
         mount.target,
         MOVE_MOUNT,
         mount.fd,
-        calls.string(""),
+        calls.copyString(""),
         AT_FDCWD,
-        calls.string(mount.target),
+        calls.copyString(mount.target),
         MOVE_MOUNT_F_EMPTY_PATH);
   }
 
   private void setAttributes(long dirfd, String path, long set, long propagation)
       throws IOException {
-    calls.require(
+    calls.callOrThrow(
         path,
         MOUNT_SETATTR,
         dirfd,
-        calls.string(path),
+        calls.copyString(path),
         AT_RECURSIVE | AT_EMPTY_PATH,
-        calls.struct(
+        calls.copyStruct(
             Structs.allocate(MOUNT_ATTR_SIZE_VER0).putLong(set).putLong(0).putLong(propagation)),
         MOUNT_ATTR_SIZE_VER0);
   }

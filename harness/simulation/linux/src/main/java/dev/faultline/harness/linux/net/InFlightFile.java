@@ -28,29 +28,29 @@ import org.jspecify.annotations.Nullable;
 public final class InFlightFile extends OpenFile {
 
   // The layout of one buffer that holds a struct msghdr and everything that it points to.
-  private static final int NAME_AT = SIZEOF_MSGHDR;
+  private static final int NAME_OFFSET = SIZEOF_MSGHDR;
   private static final int NAME_BYTES = 112;
-  private static final int IOVEC_AT = NAME_AT + NAME_BYTES;
-  private static final int CONTROL_AT = IOVEC_AT + 2 * Long.BYTES;
-  private static final int FD_AT = CONTROL_AT + SIZEOF_CMSGHDR;
+  private static final int IOVEC_OFFSET = NAME_OFFSET + NAME_BYTES;
+  private static final int CONTROL_OFFSET = IOVEC_OFFSET + 2 * Long.BYTES;
+  private static final int FD_OFFSET = CONTROL_OFFSET + SIZEOF_CMSGHDR;
   private static final int CONTROL_BYTES = SIZEOF_CMSGHDR + Long.BYTES;
-  private static final int BYTES = CONTROL_AT + CONTROL_BYTES;
+  private static final int TOTAL_BYTES = CONTROL_OFFSET + CONTROL_BYTES;
 
-  private final CLibrary library;
+  private final CLibrary libc;
   private final int fd;
 
-  private InFlightFile(CLibrary library, int fd) {
-    this.library = library;
+  private InFlightFile(CLibrary libc, int fd) {
+    this.libc = libc;
     this.fd = fd;
   }
 
   /** Duplicates the sender's {@code fd} with pidfd_getfd(2). Returns null if that fails. */
   public static @Nullable InFlightFile of(LinuxProcess sender, int fd) {
-    CLibrary library = new CLibrary();
-    long process = library.call(PIDFD_OPEN, sender.hostPid(), 0, 0);
-    long file = process < 0 ? process : library.call(PIDFD_GETFD, process, fd, 0);
+    CLibrary libc = new CLibrary();
+    long process = libc.call(PIDFD_OPEN, sender.hostPid(), 0, 0);
+    long file = process < 0 ? process : libc.call(PIDFD_GETFD, process, fd, 0);
     if (process >= 0) {
-      library.call(CLOSE, process, 0, 0);
+      libc.call(CLOSE, process, 0, 0);
     }
     if (file < 0 && file != -Errno.EBADF) {
       sender
@@ -58,34 +58,37 @@ public final class InFlightFile extends OpenFile {
           .reportUnsupported(
               "SCM_RIGHTS for regular files (pidfd_getfd failed with errno " + -file + ")");
     }
-    return file < 0 ? null : new InFlightFile(library, (int) file);
+    return file < 0 ? null : new InFlightFile(libc, (int) file);
   }
 
   /** Installs the file in the calling process. Returns the new descriptor or a negated errno. */
   public long install(Call call, boolean isCloseOnExec) throws BadAddressException {
-    long at = call.scratch(BYTES);
+    long base = call.scratch(TOTAL_BYTES);
     long socket = call.inject(SOCKET, AF_UNIX, SOCK_DGRAM, 0);
     if (socket < 0) {
       return socket;
     }
-    Structs.write(call, at, message(at, NAME_BYTES));
-    call.inject(BIND, socket, at + NAME_AT, SIZEOF_SA_FAMILY); // Autobind to an abstract address.
-    call.inject(GETSOCKNAME, socket, at + NAME_AT, at + Long.BYTES);
-    send(Structs.read(call, at, IOVEC_AT));
-    long received = call.inject(RECVMSG, socket, at, isCloseOnExec ? MSG_CMSG_CLOEXEC : 0);
+    Structs.write(call, base, message(base, NAME_BYTES));
+    call.inject(
+        BIND, socket, base + NAME_OFFSET, SIZEOF_SA_FAMILY); // Autobind to an abstract address.
+    call.inject(GETSOCKNAME, socket, base + NAME_OFFSET, base + Long.BYTES);
+    send(Structs.read(call, base, IOVEC_OFFSET));
+    long received = call.inject(RECVMSG, socket, base, isCloseOnExec ? MSG_CMSG_CLOEXEC : 0);
     call.inject(CLOSE, socket);
-    return received < 0 ? received : Structs.readInt(call, at + FD_AT);
+    return received < 0 ? received : Structs.readInt(call, base + FD_OFFSET);
   }
 
-  /** Builds a one-byte message that carries the file, with pointers valid at address {@code at}. */
-  private ByteBuffer message(long at, int nameLength) {
-    ByteBuffer message = Structs.allocate(BYTES);
-    message.putLong(at + NAME_AT).putLong(nameLength);
-    message.putLong(at + IOVEC_AT).putLong(1);
-    message.putLong(at + CONTROL_AT).putLong(CONTROL_BYTES);
-    message.putShort(NAME_AT, (short) AF_UNIX);
-    message.putLong(IOVEC_AT, at + BYTES - 1).putLong(IOVEC_AT + Long.BYTES, 1);
-    message.position(CONTROL_AT);
+  /**
+   * Builds a one-byte message that carries the file, with pointers valid at address {@code base}.
+   */
+  private ByteBuffer message(long base, int nameLength) {
+    ByteBuffer message = Structs.allocate(TOTAL_BYTES);
+    message.putLong(base + NAME_OFFSET).putLong(nameLength);
+    message.putLong(base + IOVEC_OFFSET).putLong(1);
+    message.putLong(base + CONTROL_OFFSET).putLong(CONTROL_BYTES);
+    message.putShort(NAME_OFFSET, (short) AF_UNIX);
+    message.putLong(IOVEC_OFFSET, base + TOTAL_BYTES - 1).putLong(IOVEC_OFFSET + Long.BYTES, 1);
+    message.position(CONTROL_OFFSET);
     message.putLong(SIZEOF_CMSGHDR + Integer.BYTES);
     return message.putInt(SOL_SOCKET).putInt(SCM_RIGHTS).putInt(fd);
   }
@@ -93,17 +96,17 @@ public final class InFlightFile extends OpenFile {
   /** Sends the file to the socket address in {@code receiver}, a buffer in the layout above. */
   private void send(ByteBuffer receiver) {
     int length = receiver.getInt(Long.BYTES);
-    long socket = library.call(SOCKET, AF_UNIX, SOCK_DGRAM, 0);
-    MemorySegment own = library.buffer(BYTES);
-    ByteBuffer message = message(own.address(), length);
-    message.put(NAME_AT, receiver, NAME_AT, length);
-    own.copyFrom(MemorySegment.ofArray(Structs.bytes(message)));
-    library.call(SENDMSG, socket, own.address(), 0);
-    library.call(CLOSE, socket, 0, 0);
+    long socket = libc.call(SOCKET, AF_UNIX, SOCK_DGRAM, 0);
+    MemorySegment localBuffer = libc.buffer(TOTAL_BYTES);
+    ByteBuffer message = message(localBuffer.address(), length);
+    message.put(NAME_OFFSET, receiver, NAME_OFFSET, length);
+    localBuffer.copyFrom(MemorySegment.ofArray(Structs.bytes(message)));
+    libc.call(SENDMSG, socket, localBuffer.address(), 0);
+    libc.call(CLOSE, socket, 0, 0);
   }
 
   @Override
   public void close() {
-    library.call(CLOSE, fd, 0, 0);
+    libc.call(CLOSE, fd, 0, 0);
   }
 }

@@ -83,5 +83,5 @@ public final class NetlinkSocket extends Descriptor {
   }
 
   @Override
-  protected void closing() {}
+  protected void onClose() {}
 }

@@ -67,8 +67,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NetworkInterfaces {
 
-  private static final byte[] IPV4 = {127, 0, 0, 1};
-  private static final byte[] IPV6 = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
+  private static final byte[] LOOPBACK_IPV4 = {127, 0, 0, 1};
+  private static final byte[] LOOPBACK_IPV6 = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
 
   private static final int MAC_BYTES = 6;
 
@@ -112,7 +112,8 @@ public final class NetworkInterfaces {
     }
   }
 
-  private final List<Device> devices = new ArrayList<>(List.of(new Device(1, "lo", IPV4, 8)));
+  private final List<Device> devices =
+      new ArrayList<>(List.of(new Device(1, "lo", LOOPBACK_IPV4, 8)));
 
   /** Creates the interfaces of a node. {@code host} is null if it has no host of its own. */
   public NetworkInterfaces(@Nullable Host host) {
@@ -191,9 +192,10 @@ public final class NetworkInterfaces {
 
   /**
    * Returns the datagrams that answer a dump request for links, addresses or routes. Any other
-   * request gets an EOPNOTSUPP error message, and its description is passed to {@code refused}.
+   * request gets an EOPNOTSUPP error message, and its description is passed to {@code
+   * onUnsupported}.
    */
-  List<byte[]> replies(ByteBuffer request, int portId, Consumer<String> refused) {
+  List<byte[]> replies(ByteBuffer request, int portId, Consumer<String> onUnsupported) {
     if (request.remaining() < SIZEOF_NLMSGHDR) {
       return List.of();
     }
@@ -201,11 +203,12 @@ public final class NetworkInterfaces {
     boolean isKnown = type == RTM_GETLINK || type == RTM_GETADDR || type == RTM_GETROUTE;
     int sequence = request.getInt(NLMSG_SEQ);
     if (!isKnown || (request.getShort(NLMSG_FLAGS) & NLM_F_DUMP) == 0) {
-      refused.accept("netlink requests of type " + type);
-      ByteBuffer refusal =
+      onUnsupported.accept("netlink requests of type " + type);
+      ByteBuffer errorPayload =
           Structs.allocate(Integer.BYTES + SIZEOF_NLMSGHDR).putInt(-Errno.EOPNOTSUPP);
-      refusal.put(request.slice(request.position(), SIZEOF_NLMSGHDR));
-      return List.of(message(NLMSG_ERROR, (short) 0, sequence, portId, Structs.bytes(refusal)));
+      errorPayload.put(request.slice(request.position(), SIZEOF_NLMSGHDR));
+      return List.of(
+          message(NLMSG_ERROR, (short) 0, sequence, portId, Structs.bytes(errorPayload)));
     }
     int family = request.remaining() > SIZEOF_NLMSGHDR ? request.get(SIZEOF_NLMSGHDR) : 0;
     BiFunction<Short, Function<Device, byte[]>, byte[]> dump =
@@ -224,7 +227,11 @@ public final class NetworkInterfaces {
     if (type == RTM_GETADDR && family != AF_INET) {
       replies.add(
           message(
-              RTM_NEWADDR, NLM_F_MULTI, sequence, portId, address(devices.getFirst(), IPV6, 128)));
+              RTM_NEWADDR,
+              NLM_F_MULTI,
+              sequence,
+              portId,
+              address(devices.getFirst(), LOOPBACK_IPV6, 128)));
     }
     replies.add(message(NLMSG_DONE, NLM_F_MULTI, sequence, portId, new byte[Integer.BYTES]));
     return replies;
@@ -255,7 +262,7 @@ public final class NetworkInterfaces {
   }
 
   private static byte[] address(Device device, byte[] address, int length) {
-    boolean isIpv4 = address.length == IPV4.length;
+    boolean isIpv4 = address.length == LOOPBACK_IPV4.length;
     ByteBuffer entry = Structs.allocate(80);
     entry.put((byte) (isIpv4 ? AF_INET : AF_INET6)).put((byte) length);
     entry

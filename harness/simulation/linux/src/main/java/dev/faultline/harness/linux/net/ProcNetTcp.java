@@ -26,7 +26,7 @@ public final class ProcNetTcp {
     StringBuilder lines = new StringBuilder();
     int number = 0;
     for (StreamSocket each : sockets(node)) {
-      boolean isConnected = each.isConnected() && !each.isOver();
+      boolean isConnected = each.isConnected() && !each.isDisconnected();
       if (each.isIpv6() == isIpv6 && (each.isListening() || isConnected)) {
         lines.append(
             "%4d: %s %s %s 00000000:00000000 00:00000000 00000000 %5d        0 %d 1\n"
@@ -45,8 +45,8 @@ public final class ProcNetTcp {
   private static Set<StreamSocket> sockets(LinuxNode node) {
     Set<StreamSocket> sockets = new LinkedHashSet<>();
     for (LinuxProcess process : node.processes()) {
-      for (int number : process.fds().fds(0, FdTable.LIMIT)) {
-        if (process.fds().get(number) instanceof OpenDescriptor file
+      for (int fd : process.fds().fds(0, FdTable.LIMIT)) {
+        if (process.fds().get(fd) instanceof OpenDescriptor file
             && file.descriptor() instanceof StreamSocket socket) {
           sockets.add(socket);
         }
@@ -56,17 +56,17 @@ public final class ProcNetTcp {
   }
 
   /** Formats an address as hexadecimal 32-bit words in host byte order, followed by the port. */
-  private static String address(@Nullable InetSocketAddress of, boolean isIpv6) {
-    if (of == null) {
+  private static String address(@Nullable InetSocketAddress socketAddress, boolean isIpv6) {
+    if (socketAddress == null) {
       return "00000000".repeat(isIpv6 ? 4 : 1) + ":0000";
     }
-    byte[] structure = SocketAddresses.of(of, isIpv6);
+    byte[] structure = SocketAddresses.of(socketAddress, isIpv6);
     ByteBuffer words = ByteBuffer.wrap(structure).order(ByteOrder.LITTLE_ENDIAN);
     words.position(isIpv6 ? 2 * Integer.BYTES : Integer.BYTES);
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < (isIpv6 ? 4 : 1); i++) {
       text.append("%08X".formatted(words.getInt()));
     }
-    return text + ":%04X".formatted(of.getPort());
+    return text + ":%04X".formatted(socketAddress.getPort());
   }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class SocketAddresses {
 
   /** The prefix of an IPv4-mapped IPv6 address. */
-  private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1};
+  private static final byte[] IPV4_MAPPED_PREFIX = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1};
 
   private SocketAddresses() {}
 
@@ -88,7 +88,10 @@ public final class SocketAddresses {
     data.order(ByteOrder.BIG_ENDIAN).putShort((short) host.getPort());
     data.position(isIpv6 ? SIN6_ADDR : SIN_ADDR);
     if (isIpv6 && host.getAddress() instanceof Inet4Address) {
-      data.put(host.getAddress().isAnyLocalAddress() ? new byte[MAPPED.length] : MAPPED);
+      data.put(
+          host.getAddress().isAnyLocalAddress()
+              ? new byte[IPV4_MAPPED_PREFIX.length]
+              : IPV4_MAPPED_PREFIX);
     }
     return Structs.bytes(data.put(bytes));
   }

@@ -8,8 +8,8 @@ import static dev.faultline.harness.simulation.kernel.Poll.POLLRDHUP;
 
 import dev.faultline.harness.linux.fs.OpenFile;
 import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.DescriptorOwner;
 import dev.faultline.harness.simulation.kernel.Errno;
-import dev.faultline.harness.simulation.kernel.Owner;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -39,9 +39,9 @@ public final class UnixSocket extends Descriptor {
   }
 
   /** The credentials that SO_PEERCRED reports, as in {@code struct ucred}. */
-  public record Identity(int process, int user, int group) {
+  public record Ucred(int pid, int uid, int gid) {
 
-    static final Identity UNKNOWN = new Identity(0, -1, -1);
+    static final Ucred UNKNOWN = new Ucred(0, -1, -1);
   }
 
   /** The data of one send, with the sender's name and any passed files. */
@@ -67,21 +67,21 @@ public final class UnixSocket extends Descriptor {
   private final Queue<UnixSocket> pending = new ArrayDeque<>();
   private byte[] name = {};
   private @Nullable UnixSocket peer;
-  private Identity ownCredentials = Identity.UNKNOWN;
-  private Identity peerCredentials = Identity.UNKNOWN;
+  private Ucred ownCredentials = Ucred.UNKNOWN;
+  private Ucred peerCredentials = Ucred.UNKNOWN;
   private int receivedBytes;
   private int backlog = -1;
   private int error;
   private boolean isReadShutdown;
   private boolean isWriteShutdown;
 
-  public UnixSocket(Owner owner, Kind kind) {
+  public UnixSocket(DescriptorOwner owner, Kind kind) {
     super(owner);
     this.kind = kind;
   }
 
   /** Connects two new sockets to each other, as socketpair(2) does. */
-  public static void pair(UnixSocket one, UnixSocket two, Identity credentials) {
+  public static void pair(UnixSocket one, UnixSocket two, Ucred credentials) {
     one.peer = two;
     two.peer = one;
     one.peerCredentials = credentials;
@@ -96,15 +96,15 @@ public final class UnixSocket extends Descriptor {
     return name;
   }
 
-  void setName(byte[] given) {
-    name = given;
+  void setName(byte[] newName) {
+    name = newName;
   }
 
   public @Nullable UnixSocket peer() {
     return peer;
   }
 
-  public Identity peerCredentials() {
+  public Ucred peerCredentials() {
     return peerCredentials;
   }
 
@@ -149,7 +149,7 @@ public final class UnixSocket extends Descriptor {
   // Connecting.
 
   /** Implements listen(2). Returns 0 or a negated errno. */
-  public int listen(int requestedBacklog, Identity credentials) {
+  public int listen(int requestedBacklog, Ucred credentials) {
     if (!isConnectionOriented()) {
       return -Errno.EOPNOTSUPP;
     }
@@ -165,7 +165,7 @@ public final class UnixSocket extends Descriptor {
    * Connects without blocking. Returns 0 or a negated errno, which is EAGAIN if the backlog is
    * full.
    */
-  public int connect(UnixSocket to, Identity credentials) {
+  public int connect(UnixSocket to, Ucred credentials) {
     if (to.kind != kind) {
       return -Errno.EPROTOTYPE;
     }
@@ -349,7 +349,7 @@ public final class UnixSocket extends Descriptor {
   }
 
   @Override
-  protected void closing() {
+  protected void onClose() {
     for (UnixSocket each : pending) {
       Objects.requireNonNull(each.peer).error = Errno.ECONNRESET;
       each.close();

@@ -45,29 +45,29 @@ public final class UnixSocketNames {
    * Implements bind(2). An empty name autobinds to an abstract one. Returns 0 or a negated errno.
    */
   public long bind(Call call, UnixSocket socket, byte[] name) throws BadAddressException {
-    byte[] given =
+    byte[] boundName =
         name.length > 0
             ? name
             : "\0%05x".formatted(++autobindCount).getBytes(StandardCharsets.US_ASCII);
     boolean isNamed = socket.name().length > 0;
-    Key key = key(call, socket, given);
-    if (isPathname(given)) {
-      long result = call.inject(MKNOD, copyPath(call, given), SOCKET_FILE, 0);
+    Key key = key(call, socket, boundName);
+    if (isPathname(boundName)) {
+      long result = call.inject(MKNOD, copyPath(call, boundName), SOCKET_FILE, 0);
       if (result == -Errno.EROFS) {
-        String path = new String(given, StandardCharsets.UTF_8);
+        String path = new String(boundName, StandardCharsets.UTF_8);
         call.process()
             .node()
             .writeMonitor()
-            .refused(BIND, PathArgument.resolve(call, AT_FDCWD, path, false));
+            .logRefusal(BIND, PathArgument.resolve(call, AT_FDCWD, path, false));
       }
       if (result < 0) {
         return result == -Errno.EEXIST ? -Errno.EADDRINUSE : result;
       }
       if (isNamed) {
-        call.inject(UNLINK, copyPath(call, given));
+        call.inject(UNLINK, copyPath(call, boundName));
         return -Errno.EINVAL;
       }
-      key = find(call, given);
+      key = find(call, boundName);
     } else if (isNamed) {
       return -Errno.EINVAL;
     } else if (sockets.containsKey(key) && !sockets.get(key).isClosed()) {
@@ -75,7 +75,7 @@ public final class UnixSocketNames {
     }
     sockets.values().removeIf(UnixSocket::isClosed);
     sockets.put(key, socket);
-    socket.setName(given);
+    socket.setName(boundName);
     return 0;
   }
 

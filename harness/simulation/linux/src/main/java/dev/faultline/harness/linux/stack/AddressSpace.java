@@ -30,23 +30,24 @@ public final class AddressSpace {
   /** A line of {@code /proc/PID/maps}. The path is null unless it maps a file. */
   private record Mapping(long start, long end, long offset, @Nullable Path path) {}
 
-  private final UnaryOperator<Path> onHost;
+  private final UnaryOperator<Path> toHostPath;
   private final TreeMap<Long, Mapping> mappings = new TreeMap<>();
   private final Map<Long, Location> locations = new HashMap<>();
 
   /**
    * Creates an address space whose mappings are read when they are first needed.
    *
-   * @param onHost translates a path in the process's mount namespace to one that this JVM can open
+   * @param toHostPath translates a path in the process's mount namespace to one that this JVM can
+   *     open
    */
-  public AddressSpace(UnaryOperator<Path> onHost) {
-    this.onHost = onHost;
+  public AddressSpace(UnaryOperator<Path> toHostPath) {
+    this.toHostPath = toHostPath;
   }
 
   /** Describes the code at {@code address}, or returns null if there is none. */
   @Nullable Location locate(
       long address, int tid, Memory memory, Function<Path, @Nullable Binary> binaries) {
-    if (address >= SharedPage.CODE && address < SharedPage.DATA) {
+    if (address >= SharedPage.CODE_ADDRESS && address < SharedPage.DATA_ADDRESS) {
       return SHARED_PAGE;
     }
     Location location = locations.get(address);
@@ -70,11 +71,11 @@ public final class AddressSpace {
     return location;
   }
 
-  /** Returns the functions of the mapped file {@code inProcess}, by their first addresses. */
+  /** Returns the functions of the mapped file {@code guestPath}, by their first addresses. */
   SortedMap<Long, StackFrame> functions(
-      Path inProcess, int tid, Memory memory, Function<Path, @Nullable Binary> binaries) {
+      Path guestPath, int tid, Memory memory, Function<Path, @Nullable Binary> binaries) {
     readMappings(tid);
-    Path path = onHost.apply(inProcess);
+    Path path = toHostPath.apply(guestPath);
     SortedMap<Long, StackFrame> functions = new TreeMap<>();
     for (Mapping mapping : mappings.values()) {
       Binary binary = path.equals(mapping.path) ? binaries.apply(path) : null;
@@ -111,7 +112,7 @@ public final class AddressSpace {
         long start = Long.parseUnsignedLong(fields[0].substring(0, dash), 16);
         long end = Long.parseUnsignedLong(fields[0].substring(dash + 1), 16);
         boolean hasFile = fields.length > 5 && fields[5].startsWith("/");
-        Path path = hasFile ? onHost.apply(Path.of(fields[5])) : null;
+        Path path = hasFile ? toHostPath.apply(Path.of(fields[5])) : null;
         mappings.put(start, new Mapping(start, end, Long.parseUnsignedLong(fields[2], 16), path));
       }
     }

@@ -202,7 +202,7 @@ final class AioCalls implements SyscallHandler {
       case IOCB_CMD_FSYNC, IOCB_CMD_FDSYNC -> {
         beginSync(
             call.process(),
-            call.process().node().disk().syncOfFile(FdInfo.link(call, fd)),
+            call.process().node().disk().syncOfFile(FdInfo.procLink(call, fd)),
             request,
             0);
         yield 0;
@@ -214,8 +214,8 @@ final class AioCalls implements SyscallHandler {
   private static long poll(Descriptor file, int events, AioContext.Request request) {
     Descriptor.Watcher watcher =
         _ -> {
-          if (file.ready(events) != 0) {
-            request.complete(file.ready(events));
+          if (file.readyEvents(events) != 0) {
+            request.complete(file.readyEvents(events));
           }
         };
     file.watch(watcher);

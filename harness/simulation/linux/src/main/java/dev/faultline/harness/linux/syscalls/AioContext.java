@@ -21,7 +21,7 @@ final class AioContext {
     private final long address;
     private final long data;
     private final @Nullable EventFd notification;
-    private @Nullable Runnable cancellation;
+    private @Nullable Runnable onFinish;
 
     private Request(long address, long data, @Nullable EventFd notification) {
       this.address = address;
@@ -31,19 +31,19 @@ final class AioContext {
 
     /** Lets io_cancel(2) end this request. {@code cleanup} runs however it ends. */
     void setCancellable(Runnable cleanup) {
-      cancellation = cleanup;
+      onFinish = cleanup;
       cancellable.add(this);
     }
 
     /** Queues the completion event, with a byte count or a negated errno. */
     void complete(long result) {
-      if (cancellation != null && cancellable.remove(this)) {
-        cancellation.run();
+      if (onFinish != null && cancellable.remove(this)) {
+        onFinish.run();
       }
       events.add(
           Structs.allocate(SIZEOF_IO_EVENT).putLong(data).putLong(address).putLong(result).array());
       if (notification != null) {
-        notification.set();
+        notification.increment();
       }
       waiters.forEach(Call::wake);
     }

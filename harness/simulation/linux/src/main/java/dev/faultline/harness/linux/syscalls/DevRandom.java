@@ -42,7 +42,7 @@ final class DevRandom extends Descriptor {
   }
 
   @Override
-  protected void closing() {
+  protected void onClose() {
     // There is nothing to free.
   }
 }

@@ -65,7 +65,7 @@ final class DirectIoCalls implements SyscallHandler {
 
   /** Returns whether a transfer is aligned as far as its file's flags require. */
   static boolean isAligned(FileTransfer transfer, boolean isRead) throws IOException {
-    if (!transfer.state().has(O_DIRECT) || transfer.length() == 0) {
+    if (!transfer.fdInfo().has(O_DIRECT) || transfer.length() == 0) {
       return true;
     }
     if (isRead && transfer.position() >= Files.size(transfer.file())) {

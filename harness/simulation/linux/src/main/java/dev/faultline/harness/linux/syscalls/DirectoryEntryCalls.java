@@ -62,12 +62,12 @@ final class DirectoryEntryCalls implements SyscallHandler {
       return PASS_THROUGH;
     }
     Path path = resolvePath(call, 0);
-    if (!model(call).contains(path)) {
+    if (!crashModel(call).contains(path)) {
       return PASS_THROUGH;
     }
     if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       if ((flags & O_TRUNC) != 0 && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-        model(call).beforeResize(path, 0);
+        crashModel(call).beforeResize(path, 0);
       }
       return PASS_THROUGH;
     }
@@ -77,7 +77,7 @@ final class DirectoryEntryCalls implements SyscallHandler {
   /** Records the entry that mkdir(2), mknod(2), link(2), symlink(2) or an *at variant creates. */
   private static long create(Call call) throws BadAddressException, IOException {
     Path path = resolvePath(call, PathArgument.of(call.syscall()).size() - 1);
-    return model(call).contains(path) ? runCreate(call, path) : PASS_THROUGH;
+    return crashModel(call).contains(path) ? runCreate(call, path) : PASS_THROUGH;
   }
 
   /** Runs a call that creates {@code path}. Fails with ENOSPC on a full disk. */
@@ -86,7 +86,7 @@ final class DirectoryEntryCalls implements SyscallHandler {
     if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS) && disk(call).rejectsWrite()) {
       return -ENOSPC;
     }
-    model(call).beforeCreate(path);
+    crashModel(call).beforeCreate(path);
     return run(call);
   }
 
@@ -99,10 +99,10 @@ final class DirectoryEntryCalls implements SyscallHandler {
     boolean exists =
         Files.exists(path, LinkOption.NOFOLLOW_LINKS)
             && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) == removesDirectory;
-    if (!exists || !model(call).contains(path)) {
+    if (!exists || !crashModel(call).contains(path)) {
       return PASS_THROUGH;
     }
-    model(call).beforeRemove(path);
+    crashModel(call).beforeRemove(path);
     return run(call);
   }
 
@@ -110,7 +110,7 @@ final class DirectoryEntryCalls implements SyscallHandler {
   private static long rename(Call call) throws BadAddressException, IOException {
     Path from = resolvePath(call, 0);
     Path to = resolvePath(call, 1);
-    CrashModel model = model(call);
+    CrashModel model = crashModel(call);
     if (!Files.exists(from, LinkOption.NOFOLLOW_LINKS)
         || !model.contains(from)
         || !model.contains(to)) {
@@ -127,11 +127,11 @@ final class DirectoryEntryCalls implements SyscallHandler {
   /** Runs a call that has been announced to the model, before any other thread can run. */
   private static long run(Call call) throws IOException {
     long result = call.inject(call.syscall(), call.arguments());
-    model(call).settle();
+    crashModel(call).resolvePendingChange();
     return result;
   }
 
-  private static CrashModel model(Call call) {
+  private static CrashModel crashModel(Call call) {
     return disk(call).model();
   }
 
@@ -141,8 +141,8 @@ final class DirectoryEntryCalls implements SyscallHandler {
    * path cannot be resolved, returns the root directory, which belongs to no node.
    */
   static Path resolvePath(Call call, int index) throws BadAddressException {
-    FileSystemView.Lookup found =
+    FileSystemView.Lookup lookup =
         PathArgument.of(call.syscall()).get(index).resolve(call, call.syscall(), call.arguments());
-    return found == null ? Path.of("/") : found.path();
+    return lookup == null ? Path.of("/") : lookup.path();
   }
 }

@@ -114,7 +114,7 @@ final class DiskCalls implements SyscallHandler {
     if (!FdInfo.isOpenForIo(call, call.argument(0))) {
       return -Errno.EBADF;
     }
-    Path file = FdInfo.link(call, call.argument(0));
+    Path file = FdInfo.procLink(call, call.argument(0));
     return switch ((int) Files.getAttribute(file, "unix:mode") & S_IFMT) {
       case S_IFREG, S_IFDIR, S_IFBLK -> beginSync(call, disk(call).syncOfFile(file), 0);
       default -> -Errno.EINVAL;
@@ -169,13 +169,13 @@ final class DiskCalls implements SyscallHandler {
    */
   private long awaitSync(Call call, PendingSync pending) throws IOException {
     LinuxDisk disk = disk(call);
-    long due = pending.dueNanos + disk.faults().syncDelay().toNanos();
-    if (due <= scheduler.nowNanos()) {
+    long dueNanos = pending.dueNanos + disk.faults().syncDelay().toNanos();
+    if (dueNanos <= scheduler.nowNanos()) {
       // sync(2) does not report errors.
       return disk.finishSync(pending.sync) || call.syscall() == SYNC ? pending.result : -Errno.EIO;
     }
     Runnable wake = call::wake;
-    Scheduler.Timer timer = scheduler.at(due, wake);
+    Scheduler.Timer timer = scheduler.at(dueNanos, wake);
     disk.addFaultListener(wake);
     call.onCompletion(() -> {
       timer.cancel();
@@ -228,7 +228,7 @@ final class DiskCalls implements SyscallHandler {
    */
   private static long roomInLastBlock(FileTransfer write) throws IOException {
     long size = Files.size(write.file());
-    boolean appends = write.position() == size && !write.state().has(O_DIRECT);
+    boolean appends = write.position() == size && !write.fdInfo().has(O_DIRECT);
     return appends ? Math.floorMod(-size, BLOCK_BYTES) : 0;
   }
 
@@ -258,7 +258,7 @@ final class DiskCalls implements SyscallHandler {
    * @return 0, or {@code -ENOSPC} if the disk is full
    */
   static long beforeWrite(Call call, long fd, long offset, long length) throws IOException {
-    Path file = FdInfo.link(call, fd);
+    Path file = FdInfo.procLink(call, fd);
     LinuxDisk disk = disk(call);
     if (!isTracked(call, file)) {
       return 0;
@@ -266,13 +266,13 @@ final class DiskCalls implements SyscallHandler {
     if (disk.rejectsWrite()) {
       return -ENOSPC;
     }
-    FdInfo state = FdInfo.of(call.process(), fd);
-    if (state.has(O_DSYNC)) {
+    FdInfo fdInfo = FdInfo.of(call.process(), fd);
+    if (fdInfo.has(O_DSYNC)) {
       // A write that is not reported is durable, unless an earlier one is undone.
       disk.model().complete(disk.syncOfFile(file));
     } else {
-      long position = offset < 0 ? state.position() : offset;
-      disk.model().beforeWrite(file, state.has(O_APPEND) ? END_OF_FILE : position, length);
+      long position = offset < 0 ? fdInfo.position() : offset;
+      disk.model().beforeWrite(file, fdInfo.has(O_APPEND) ? END_OF_FILE : position, length);
     }
     disk.countWrite();
     return 0;
@@ -284,7 +284,7 @@ final class DiskCalls implements SyscallHandler {
       Path file =
           call.syscall() == TRUNCATE
               ? DirectoryEntryCalls.resolvePath(call, 0)
-              : FdInfo.link(call, call.argument(0));
+              : FdInfo.procLink(call, call.argument(0));
       if (isTracked(call, file)) {
         disk(call).model().beforeResize(file, call.argument(1));
       }
@@ -299,7 +299,7 @@ final class DiskCalls implements SyscallHandler {
     long offset = call.argument(2);
     long length = call.argument(3);
     long end = offset + length;
-    Path file = FdInfo.link(call, fd);
+    Path file = FdInfo.procLink(call, fd);
     if (offset < 0 || length <= 0 || end < 0 || !Files.isRegularFile(file)) {
       return PASS_THROUGH; // The kernel rejects it.
     }

@@ -312,12 +312,13 @@ final class FdCalls implements SyscallHandler {
   }
 
   /** Implements fstat(2). Only the link count, mode and block size are filled in. */
-  private static long fstat(Call call, OpenDescriptor file, long to) throws BadAddressException {
+  private static long fstat(Call call, OpenDescriptor file, long statAddress)
+      throws BadAddressException {
     ByteBuffer stat = Structs.allocate(SIZEOF_STAT);
     stat.putLong(ST_NLINK, 1);
     stat.putInt(ST_MODE, mode(file));
     stat.putLong(ST_BLKSIZE, PAGE_SIZE);
-    Structs.write(call, to, stat);
+    Structs.write(call, statAddress, stat);
     return 0;
   }
 }

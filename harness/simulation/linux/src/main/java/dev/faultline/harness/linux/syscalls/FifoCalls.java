@@ -52,7 +52,7 @@ final class FifoCalls implements SyscallHandler {
   private boolean hasFifos;
 
   /** The saved state of an open(2) that waits for the opposite end. */
-  private record Opening(PipeEnd end, OpenDescriptor file) {}
+  private record PendingOpen(PipeEnd end, OpenDescriptor file) {}
 
   void registerIn(SyscallTable table) {
     table.registerFallback(this, MKNOD, MKNODAT, OPEN, OPENAT, CREAT);
@@ -78,12 +78,12 @@ final class FifoCalls implements SyscallHandler {
   }
 
   private long open(Call call, long flags) throws BadAddressException {
-    if (call.savedState() instanceof Opening opening) {
-      return finish(call, opening, flags);
+    if (call.savedState() instanceof PendingOpen pending) {
+      return finishOpen(call, pending, flags);
     }
     boolean opensForIo =
         (flags & (O_PATH | O_DIRECTORY)) == 0 && (flags & (O_CREAT | O_EXCL)) != (O_CREAT | O_EXCL);
-    FileId fifo = hasFifos && opensForIo ? fifo(call) : null;
+    FileId fifo = hasFifos && opensForIo ? findFifo(call) : null;
     if (fifo == null) {
       return PASS_THROUGH;
     }
@@ -95,26 +95,26 @@ final class FifoCalls implements SyscallHandler {
       return -Errno.ENXIO;
     }
     PipeEnd end = pipe.open(call.process().node(), access != O_WRONLY, access != O_RDONLY);
-    Opening opening = new Opening(end, new OpenDescriptor(end, isNonBlocking));
+    PendingOpen pending = new PendingOpen(end, new OpenDescriptor(end, isNonBlocking));
     Descriptor.Watcher waker = _ -> call.wake();
     end.watch(waker);
-    opening.file.retain();
+    pending.file.retain();
     call.onCompletion(() -> {
       end.unwatch(waker);
-      opening.file.release();
+      pending.file.release();
     });
-    call.saveState(opening);
-    return finish(call, opening, flags);
+    call.saveState(pending);
+    return finishOpen(call, pending, flags);
   }
 
-  private static long finish(Call call, Opening opening, long flags) {
-    return opening.end.hasMetPartner() || opening.file.isNonBlocking()
-        ? call.process().fds().add(opening.file, (flags & O_CLOEXEC) != 0, FdTable.FIRST_EMULATED)
+  private static long finishOpen(Call call, PendingOpen pending, long flags) {
+    return pending.end.hasPeerOpened() || pending.file.isNonBlocking()
+        ? call.process().fds().add(pending.file, (flags & O_CLOEXEC) != 0, FdTable.FIRST_EMULATED)
         : WAIT;
   }
 
   /** Returns the file that a call opens if it is one of the node's FIFOs, or else null. */
-  private static @Nullable FileId fifo(Call call) throws BadAddressException {
+  private static @Nullable FileId findFifo(Call call) throws BadAddressException {
     Path path = DirectoryEntryCalls.resolvePath(call, 0);
     try {
       if (call.process().node().view().writableRoot(path) == null

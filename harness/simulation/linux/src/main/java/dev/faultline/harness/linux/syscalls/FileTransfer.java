@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
  * @param isSynchronous whether a write must be durable when it returns
  */
 record FileTransfer(
-    Path file, FdInfo state, long position, IoVector buffers, boolean isSynchronous) {
+    Path file, FdInfo fdInfo, long position, IoVector buffers, boolean isSynchronous) {
 
   static final Set<SystemCall> READS = EnumSet.of(READ, READV, PREAD64, PREADV, PREADV2);
   static final Set<SystemCall> WRITES = EnumSet.of(WRITE, WRITEV, PWRITE64, PWRITEV, PWRITEV2);
 
   /** The offset that stands for the descriptor's current position. */
-  private static final long CURRENT = -1;
+  private static final long CURRENT_OFFSET = -1;
 
   /** Returns null if the file is not in the data directory, or the kernel will reject the call. */
   static @Nullable FileTransfer of(Call call) throws BadAddressException, IOException {
@@ -49,7 +49,7 @@ record FileTransfer(
   static @Nullable FileTransfer of(Call call, SystemCall syscall, long[] arguments)
       throws BadAddressException, IOException {
     long fd = arguments[syscall == COPY_FILE_RANGE ? 2 : 0];
-    Path file = FdInfo.link(call, fd);
+    Path file = FdInfo.procLink(call, fd);
     if (!call.process().node().disk().hasFile(file)) {
       return null;
     }
@@ -64,26 +64,26 @@ record FileTransfer(
         };
     long offset =
         switch (syscall) {
-          case READ, READV, WRITE, WRITEV -> CURRENT;
+          case READ, READV, WRITE, WRITEV -> CURRENT_OFFSET;
           case COPY_FILE_RANGE ->
-              arguments[3] == 0 ? CURRENT : Structs.readLong(call, arguments[3]);
+              arguments[3] == 0 ? CURRENT_OFFSET : Structs.readLong(call, arguments[3]);
           default -> arguments[3];
         };
-    if (buffers == null || buffers.size() < 0 || offset < CURRENT) {
+    if (buffers == null || buffers.size() < 0 || offset < CURRENT_OFFSET) {
       return null;
     }
-    FdInfo state = FdInfo.of(call.process(), fd);
+    FdInfo fdInfo = FdInfo.of(call.process(), fd);
     long flags = syscall == PWRITEV2 ? arguments[5] : 0;
     // O_APPEND overrides even the offset of a pwrite(2).
     boolean appends =
-        (state.has(O_APPEND) && (flags & RWF_NOAPPEND) == 0 && !READS.contains(syscall))
+        (fdInfo.has(O_APPEND) && (flags & RWF_NOAPPEND) == 0 && !READS.contains(syscall))
             || (flags & RWF_APPEND) != 0;
     return new FileTransfer(
         file,
-        state,
-        appends ? Files.size(file) : offset == CURRENT ? state.position() : offset,
+        fdInfo,
+        appends ? Files.size(file) : offset == CURRENT_OFFSET ? fdInfo.position() : offset,
         buffers,
-        state.has(O_DSYNC) || (flags & (RWF_DSYNC | RWF_SYNC)) != 0); // O_SYNC includes O_DSYNC.
+        fdInfo.has(O_DSYNC) || (flags & (RWF_DSYNC | RWF_SYNC)) != 0); // O_SYNC includes O_DSYNC.
   }
 
   long length() {

@@ -52,7 +52,7 @@ final class GetdentsCalls implements SyscallHandler {
   public long handle(Call call) throws BadAddressException {
     int fd = (int) call.argument(0);
     long position = call.inject(LSEEK, fd, 0, SEEK_CUR);
-    List<DirectoryEntry> entries = call.process().listings().get(fd);
+    List<DirectoryEntry> entries = call.process().directoryListings().get(fd);
     if (position <= 0 || entries == null) {
       List<DirectoryEntry> found = new ArrayList<>();
       long error = position < 0 ? position : readAll(call, fd, found);
@@ -60,7 +60,7 @@ final class GetdentsCalls implements SyscallHandler {
         return error;
       }
       entries = found;
-      call.process().listings().put(fd, entries);
+      call.process().directoryListings().put(fd, entries);
     }
     ByteBuffer output = Structs.allocate((int) Math.min(call.argument(2), CHUNK_BYTES));
     int next = (int) Math.min(position, entries.size());
@@ -94,15 +94,15 @@ final class GetdentsCalls implements SyscallHandler {
     long length = call.inject(GETDENTS64, fd, scratch, CHUNK_BYTES);
     while (length > 0) {
       ByteBuffer data = Structs.read(call, scratch, (int) length);
-      for (int at = 0; at < length; at += data.getShort(at + D_RECLEN)) {
-        entries.add(DirectoryEntry.at(data, at));
+      for (int offset = 0; offset < length; offset += data.getShort(offset + D_RECLEN)) {
+        entries.add(DirectoryEntry.at(data, offset));
       }
       length = call.inject(GETDENTS64, fd, scratch, CHUNK_BYTES);
     }
     if (length < 0) {
       return length;
     }
-    Path link = FdInfo.link(call, fd);
+    Path link = FdInfo.procLink(call, fd);
     try {
       Path directory = Files.readSymbolicLink(link);
       if (directory.equals(PROC)) {
@@ -116,7 +116,7 @@ final class GetdentsCalls implements SyscallHandler {
           directory.startsWith(PROC)
               ? ProcPath.of(call, AT_FDCWD, ProcPath.directory(call, fd))
               : null;
-      if (proc != null && proc.process() != null && proc.rest().equals("/task")) {
+      if (proc != null && proc.process() != null && proc.subpath().equals("/task")) {
         replaceIds(entries, proc.process().threads().stream().map(LinuxThread::tid));
       }
       for (Path hidden : call.process().node().view().passedThrough()) {

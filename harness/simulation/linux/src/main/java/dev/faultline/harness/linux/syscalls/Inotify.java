@@ -30,7 +30,7 @@ final class Inotify extends Descriptor {
   private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(1).toNanos();
   private static final int MAX_READ_BYTES = 1 << 16;
 
-  private final CLibrary library = new CLibrary();
+  private final CLibrary libc = new CLibrary();
   private final Scheduler scheduler;
   private final int hostFd;
   private int reportedBytes;
@@ -40,7 +40,7 @@ final class Inotify extends Descriptor {
   Inotify(LinuxNode owner, Scheduler scheduler) {
     super(owner);
     this.scheduler = scheduler;
-    this.hostFd = (int) library.call(SystemCall.INOTIFY_INIT1, OpenDescriptor.CREATION_FLAGS, 0, 0);
+    this.hostFd = (int) libc.call(SystemCall.INOTIFY_INIT1, OpenDescriptor.CREATION_FLAGS, 0, 0);
     if (hostFd < 0) {
       throw new IllegalStateException(
           "inotify_init1 failed with errno "
@@ -55,23 +55,23 @@ final class Inotify extends Descriptor {
     byte[] name = (prefix + path + '\0').getBytes(StandardCharsets.ISO_8859_1);
     FileSystemView view = thread.process().node().view();
     if (view.confinement() == Confinement.LANDLOCK) {
-      FileSystemView.Lookup found = PathArgument.resolve(thread, AT_FDCWD, path, false);
-      if (found != null && found.crossesPrivate()) {
-        name = (view.onHost(found.path()) + "\0").getBytes(StandardCharsets.ISO_8859_1);
+      FileSystemView.Lookup lookup = PathArgument.resolve(thread, AT_FDCWD, path, false);
+      if (lookup != null && lookup.crossesPrivate()) {
+        name = (view.onHost(lookup.path()) + "\0").getBytes(StandardCharsets.ISO_8859_1);
       }
     }
-    MemorySegment text = library.buffer(name.length).copyFrom(MemorySegment.ofArray(name));
-    long added = library.call(SystemCall.INOTIFY_ADD_WATCH, hostFd, text.address(), mask);
-    if (added >= 0 && !isPolling) {
+    MemorySegment text = libc.buffer(name.length).copyFrom(MemorySegment.ofArray(name));
+    long wd = libc.call(SystemCall.INOTIFY_ADD_WATCH, hostFd, text.address(), mask);
+    if (wd >= 0 && !isPolling) {
       isPolling = true;
       poll();
     }
-    return added;
+    return wd;
   }
 
   /** Implements inotify_rm_watch(2). */
   long inotifyRmWatch(int wd) {
-    return library.call(SystemCall.INOTIFY_RM_WATCH, hostFd, wd, 0);
+    return libc.call(SystemCall.INOTIFY_RM_WATCH, hostFd, wd, 0);
   }
 
   private void poll() {
@@ -87,8 +87,8 @@ final class Inotify extends Descriptor {
 
   @Override
   public int available() {
-    MemorySegment length = library.buffer(Integer.BYTES);
-    library.call(SystemCall.IOCTL, hostFd, FIONREAD, length.address());
+    MemorySegment length = libc.buffer(Integer.BYTES);
+    libc.call(SystemCall.IOCTL, hostFd, FIONREAD, length.address());
     return length.get(JAVA_INT, 0);
   }
 
@@ -100,8 +100,8 @@ final class Inotify extends Descriptor {
   @Override
   public int read(ByteBuffer to) {
     int maxBytes = Math.min(to.remaining(), MAX_READ_BYTES);
-    MemorySegment data = library.buffer(maxBytes);
-    int count = (int) library.call(SystemCall.READ, hostFd, data.address(), maxBytes);
+    MemorySegment data = libc.buffer(maxBytes);
+    int count = (int) libc.call(SystemCall.READ, hostFd, data.address(), maxBytes);
     if (count > 0) {
       to.put(data.asSlice(0, count).asByteBuffer());
     }
@@ -110,7 +110,7 @@ final class Inotify extends Descriptor {
   }
 
   @Override
-  protected void closing() {
-    library.call(SystemCall.CLOSE, hostFd, 0, 0);
+  protected void onClose() {
+    libc.call(SystemCall.CLOSE, hostFd, 0, 0);
   }
 }

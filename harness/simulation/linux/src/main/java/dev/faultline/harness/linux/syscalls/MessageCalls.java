@@ -43,19 +43,19 @@ final class MessageCalls implements SyscallHandler {
     if (!FdCalls.isSocket(file.descriptor())) {
       return -Errno.ENOTSOCK;
     }
-    long first = call.argument(1);
+    long address = call.argument(1);
     return switch (call.syscall()) {
       case SENDTO ->
           send(
               call,
               file,
-              MessageHeader.of(first, call.argument(2), call.argument(4), (int) call.argument(5)),
+              MessageHeader.of(address, call.argument(2), call.argument(4), (int) call.argument(5)),
               (int) call.argument(3));
-      case SENDMSG -> sendmsg(call, file, first);
-      case SENDMMSG -> transferMultiple(call, file, /* sends= */ true);
-      case RECVFROM -> recvfrom(call, file, first);
-      case RECVMSG -> recvmsg(call, file, first, (int) call.argument(2));
-      case RECVMMSG -> transferMultiple(call, file, /* sends= */ false);
+      case SENDMSG -> sendmsg(call, file, address);
+      case SENDMMSG -> transferMultiple(call, file, /* isSend= */ true);
+      case RECVFROM -> recvfrom(call, file, address);
+      case RECVMSG -> recvmsg(call, file, address, (int) call.argument(2));
+      case RECVMMSG -> transferMultiple(call, file, /* isSend= */ false);
       default -> -Errno.ENOSYS;
     };
   }
@@ -84,7 +84,7 @@ final class MessageCalls implements SyscallHandler {
     if (file.descriptor() instanceof UnixSocket socket) {
       return unixMessages.send(call, file, socket, header, flags);
     }
-    if (!(file.descriptor() instanceof UdpSocket datagrams)) {
+    if (!(file.descriptor() instanceof UdpSocket udpSocket)) {
       return transfers.write(call, file, header.data(), flags);
     }
     InetSocketAddress to = null;
@@ -98,7 +98,7 @@ final class MessageCalls implements SyscallHandler {
     long size = header.data().size();
     return size > 1 << 16
         ? -Errno.EMSGSIZE
-        : datagrams.send(ByteBuffer.wrap(header.data().gather(call, 0, (int) size)), to);
+        : udpSocket.send(ByteBuffer.wrap(header.data().gather(call, 0, (int) size)), to);
   }
 
   // Receiving.
@@ -122,25 +122,25 @@ final class MessageCalls implements SyscallHandler {
           ? await(call, file, flags)
           : copyOut(call, header, flags, next, NetlinkSocket.kernelAddress(), received);
     }
-    if (!(file.descriptor() instanceof UdpSocket datagrams)) {
+    if (!(file.descriptor() instanceof UdpSocket udpSocket)) {
       return transfers.read(call, file, header.data(), flags);
     }
-    int error = datagrams.takeError();
+    int error = udpSocket.takeError();
     if (error != 0) {
       return -error;
     }
-    UdpSocket.Datagram next = datagrams.next((flags & MSG_PEEK) != 0);
+    UdpSocket.Datagram next = udpSocket.next((flags & MSG_PEEK) != 0);
     if (next == null) {
       return await(call, file, flags);
     }
-    byte[] sender = SocketAddresses.of(next.from(), datagrams.isIpv6());
+    byte[] sender = SocketAddresses.of(next.from(), udpSocket.isIpv6());
     return copyOut(call, header, flags, next.data(), sender, received);
   }
 
   private static long await(Call call, OpenDescriptor file, int flags) {
     return call.isTimedOut() || ReadWriteCalls.isNonBlocking(file, flags)
         ? -Errno.EAGAIN
-        : file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* sends= */ false));
+        : file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* isSend= */ false));
   }
 
   /**
@@ -178,7 +178,7 @@ final class MessageCalls implements SyscallHandler {
   }
 
   /** Implements sendmmsg(2) and recvmmsg(2). Only the first message may block. */
-  private long transferMultiple(Call call, OpenDescriptor file, boolean sends)
+  private long transferMultiple(Call call, OpenDescriptor file, boolean isSend)
       throws BadAddressException {
     int flags = (int) call.argument(3);
     int count = (int) Math.min(call.argument(2), UIO_MAXIOV);
@@ -189,7 +189,7 @@ final class MessageCalls implements SyscallHandler {
       long result =
           header == null
               ? -Errno.EMSGSIZE
-              : sends
+              : isSend
                   ? send(call, file, header, messageFlags)
                   : recvmsg(call, file, address, messageFlags);
       if (result < 0) {

@@ -40,7 +40,7 @@ final class PipeCalls implements SyscallHandler {
     PipeEnd source = PipeEnd.create(call.process().node());
     ByteBuffer fds = Structs.allocate(2 * Integer.BYTES);
     fds.putInt(OpenDescriptor.open(call, source, flags));
-    fds.putInt(OpenDescriptor.open(call, source.other(), flags));
+    fds.putInt(OpenDescriptor.open(call, source.writeEnd(), flags));
     Structs.write(call, call.argument(0), fds);
     return 0;
   }

@@ -51,7 +51,9 @@ final class PollCalls implements SyscallHandler {
   private static final int MAX_SELECT_FDS = 1 << 16;
 
   /** The poll events that correspond to {@code readfds}, {@code writefds} and {@code exceptfds}. */
-  private static final int[] SETS = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
+  private static final int[] FD_SET_EVENTS = {
+    POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI
+  };
 
   private final LongSupplier now;
 
@@ -192,7 +194,7 @@ final class PollCalls implements SyscallHandler {
             (fd, data, ready) -> {
               events.putInt(ready).putLong(data);
               if (call.process().isGo()) {
-                call.process().goFastPath().use(fd);
+                call.process().goFastPath().markUsed(fd);
               }
             });
     call.write(call.argument(1), Arrays.copyOf(bytes, SIZEOF_EPOLL_EVENT * count));
@@ -208,18 +210,18 @@ final class PollCalls implements SyscallHandler {
       return -Errno.EINVAL;
     }
     ByteBuffer pollfds = Structs.read(call, call.argument(0), SIZEOF_POLLFD * count);
-    int found = 0;
+    int readyCount = 0;
     for (int i = 0; i < count; i++) {
       int fd = pollfds.getInt(SIZEOF_POLLFD * i);
       int events = pollfds.getShort(SIZEOF_POLLFD * i + POLLFD_EVENTS);
       int ready = fd < 0 ? 0 : readyEvents(call, fd, events);
       pollfds.putShort(SIZEOF_POLLFD * i + POLLFD_REVENTS, (short) ready);
-      found += ready == 0 ? 0 : 1;
+      readyCount += ready == 0 ? 0 : 1;
     }
-    if (found == 0 && call.deliverUnmaskedSignal()) {
+    if (readyCount == 0 && call.deliverUnmaskedSignal()) {
       return -Errno.EINTR;
     }
-    if (found == 0 && !expireOrArmTimeout(call, timeoutNanos)) {
+    if (readyCount == 0 && !expireOrArmTimeout(call, timeoutNanos)) {
       for (int i = 0; i < count; i++) {
         OpenDescriptor file = OpenDescriptor.find(call, pollfds.getInt(SIZEOF_POLLFD * i));
         if (file != null) {
@@ -229,14 +231,14 @@ final class PollCalls implements SyscallHandler {
       return WAIT;
     }
     Structs.write(call, call.argument(0), pollfds);
-    return found;
+    return readyCount;
   }
 
   /** Returns the poll events that a descriptor reports. An open real file is always ready. */
   private static int readyEvents(Call call, int fd, int events) {
     OpenDescriptor file = OpenDescriptor.find(call, fd);
     if (file != null) {
-      return file.descriptor().ready(events);
+      return file.descriptor().readyEvents(events);
     }
     boolean isOpen = fd < FdTable.FIRST_EMULATED && call.inject(FCNTL, fd, F_GETFL) >= 0;
     return isOpen ? events & (POLLIN | POLLOUT) : POLLNVAL;
@@ -253,13 +255,15 @@ final class PollCalls implements SyscallHandler {
     if (!call.isRetry()) {
       call.saveState(now.getAsLong());
     }
-    long passed = call.savedState() instanceof Long begin ? now.getAsLong() - begin : 0;
+    long elapsedNanos = call.savedState() instanceof Long begin ? now.getAsLong() - begin : 0;
     long result = scanFdSets(call, timeoutNanos);
     if (result != WAIT && timeoutAddress != 0) {
-      long left = call.isTimedOut() ? 0 : Math.max(timeoutNanos - passed, 0);
+      long remainingNanos = call.isTimedOut() ? 0 : Math.max(timeoutNanos - elapsedNanos, 0);
       call.write(
           timeoutAddress,
-          call.syscall() == SELECT ? TimeStructs.timeval(left) : TimeStructs.timespec(left));
+          call.syscall() == SELECT
+              ? TimeStructs.timeval(remainingNanos)
+              : TimeStructs.timespec(remainingNanos));
     }
     return result;
   }
@@ -270,44 +274,44 @@ final class PollCalls implements SyscallHandler {
       return -Errno.EINVAL;
     }
     int length = (count + Long.SIZE - 1) / Long.SIZE * Long.BYTES;
-    BitSet[] found = new BitSet[SETS.length];
-    int sum = 0;
-    for (int i = 0; i < SETS.length; i++) {
-      found[i] = new BitSet();
+    BitSet[] readySets = new BitSet[FD_SET_EVENTS.length];
+    int readyCount = 0;
+    for (int i = 0; i < FD_SET_EVENTS.length; i++) {
+      readySets[i] = new BitSet();
       BitSet requested = readFdSet(call, i, length, count);
       for (int fd : requested.stream().toArray()) {
-        int ready = readyEvents(call, fd, SETS[i]);
+        int ready = readyEvents(call, fd, FD_SET_EVENTS[i]);
         if (ready == POLLNVAL) {
           return -Errno.EBADF;
         }
-        if ((ready & SETS[i]) != 0) {
-          found[i].set(fd);
-          sum++;
+        if ((ready & FD_SET_EVENTS[i]) != 0) {
+          readySets[i].set(fd);
+          readyCount++;
         }
       }
     }
-    if (sum == 0 && call.deliverUnmaskedSignal()) {
+    if (readyCount == 0 && call.deliverUnmaskedSignal()) {
       return -Errno.EINTR;
     }
-    if (sum == 0 && !expireOrArmTimeout(call, timeoutNanos)) {
-      for (int i = 0; i < SETS.length; i++) {
+    if (readyCount == 0 && !expireOrArmTimeout(call, timeoutNanos)) {
+      for (int i = 0; i < FD_SET_EVENTS.length; i++) {
         for (int fd : readFdSet(call, i, length, count).stream().toArray()) {
           OpenDescriptor file = OpenDescriptor.find(call, fd);
           if (file != null) {
-            watch(call, file.descriptor(), SETS[i]);
+            watch(call, file.descriptor(), FD_SET_EVENTS[i]);
           }
         }
       }
       return WAIT;
     }
-    for (int i = 0; i < SETS.length; i++) {
+    for (int i = 0; i < FD_SET_EVENTS.length; i++) {
       if (call.argument(1 + i) != 0) {
         ByteBuffer bits = Structs.allocate(length);
-        bits.put(found[i].toByteArray());
+        bits.put(readySets[i].toByteArray());
         Structs.write(call, call.argument(1 + i), bits);
       }
     }
-    return sum;
+    return readyCount;
   }
 
   private static BitSet readFdSet(Call call, int set, int length, int count)

@@ -77,41 +77,41 @@ final class ProcessCalls implements SyscallHandler {
   public long handle(Call call) throws BadAddressException {
     LinuxThread thread = (LinuxThread) call;
     LinuxProcess process = thread.process();
-    int first = (int) call.argument(0);
-    int second = (int) call.argument(1);
+    int arg0 = (int) call.argument(0);
+    int arg1 = (int) call.argument(1);
     return switch (call.syscall()) {
       case GETPID -> process.pid();
       case GETTID -> thread.tid();
       case GETPPID -> process.parent() == null ? INIT_PID : process.parent().pid();
       case GETPGRP -> process.pgid();
-      case GETPGID, GETSID -> getpgidOrGetsid(call, process, first);
-      case SETPGID -> setpgid(process, first, second);
+      case GETPGID, GETSID -> getpgidOrGetsid(call, process, arg0);
+      case SETPGID -> setpgid(process, arg0, arg1);
       case SETSID -> setsid(process);
       case SET_TID_ADDRESS -> setTidAddress(thread);
-      case KILL -> kill(process, first, SignalInfo.toProcess(second, process.pid()));
+      case KILL -> kill(process, arg0, SignalInfo.toProcess(arg1, process.pid()));
       case TKILL ->
-          tgkill(process, process.node().thread(first), SignalInfo.toThread(second, process.pid()));
+          tgkill(process, process.node().thread(arg0), SignalInfo.toThread(arg1, process.pid()));
       case TGKILL ->
           tgkill(
               process,
-              process.node().thread(second),
+              process.node().thread(arg1),
               SignalInfo.toThread((int) call.argument(2), process.pid()));
       case RT_SIGQUEUEINFO ->
           kill(
               process,
-              first,
+              arg0,
               SignalInfo.withValue(
-                  second, process.pid(), call.read(call.argument(2), SIZEOF_SIGINFO)));
+                  arg1, process.pid(), call.read(call.argument(2), SIZEOF_SIGINFO)));
       case RT_TGSIGQUEUEINFO ->
           tgkill(
               process,
-              process.node().thread(second),
+              process.node().thread(arg1),
               SignalInfo.withValue(
                   (int) call.argument(2),
                   process.pid(),
                   call.read(call.argument(3), SIZEOF_SIGINFO)));
-      case PIDFD_OPEN -> pidfdOpen(call, first, second);
-      case PIDFD_SEND_SIGNAL -> pidfdSendSignal(call, first, second);
+      case PIDFD_OPEN -> pidfdOpen(call, arg0, arg1);
+      case PIDFD_SEND_SIGNAL -> pidfdSendSignal(call, arg0, arg1);
       case RT_SIGSUSPEND -> rtSigsuspend(thread);
       case RT_SIGTIMEDWAIT -> rtSigtimedwait(thread);
       case PAUSE -> WAIT;

@@ -45,9 +45,9 @@ final class ReadWriteCalls {
   }
 
   /** Returns a TCP or UDP socket's SO_SNDTIMEO or SO_RCVTIMEO, or 0 for no timeout. */
-  static long timeoutNanos(OpenDescriptor file, boolean sends) {
+  static long timeoutNanos(OpenDescriptor file, boolean isSend) {
     return file.descriptor() instanceof NetworkSocket socket
-        ? 1_000L * socket.get(SOL_SOCKET, sends ? SO_SNDTIMEO : SO_RCVTIMEO)
+        ? 1_000L * socket.getOption(SOL_SOCKET, isSend ? SO_SNDTIMEO : SO_RCVTIMEO)
         : 0;
   }
 
@@ -68,29 +68,29 @@ final class ReadWriteCalls {
       return 0;
     }
     boolean waitsForAll = isStream && (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
-    long done = OpenDescriptor.transferred(call);
+    long transferred = OpenDescriptor.transferred(call);
     while (true) {
-      buffer.clear().limit((int) Math.min(size - done, CHUNK_BYTES));
+      buffer.clear().limit((int) Math.min(size - transferred, CHUNK_BYTES));
       int count =
           from instanceof SignalFd signals
               ? signals.read((LinuxThread) call, buffer)
               : (flags & MSG_PEEK) != 0 ? from.peek(buffer) : from.read(buffer);
       boolean mayWait =
-          (done == 0 || waitsForAll) && !call.isTimedOut() && !isNonBlocking(file, flags);
+          (transferred == 0 || waitsForAll) && !call.isTimedOut() && !isNonBlocking(file, flags);
       if (count == -Errno.EAGAIN && mayWait) {
-        file.setTransferred(call, done);
-        return file.await(call, POLLIN, timeoutNanos(file, /* sends= */ false));
+        file.setTransferred(call, transferred);
+        return file.await(call, POLLIN, timeoutNanos(file, /* isSend= */ false));
       }
       if (count <= 0) {
-        return done > 0 ? done : count;
+        return transferred > 0 ? transferred : count;
       }
       if (from instanceof NetworkSocket) {
         call.process().node().refusals().countNetworkRead();
       }
-      to.scatter(call, done, buffer.array(), count);
-      done += count;
-      if (done == size || !(waitsForAll || (isStream && count == CHUNK_BYTES))) {
-        return done;
+      to.scatter(call, transferred, buffer.array(), count);
+      transferred += count;
+      if (transferred == size || !(waitsForAll || (isStream && count == CHUNK_BYTES))) {
+        return transferred;
       }
     }
   }
@@ -101,23 +101,23 @@ final class ReadWriteCalls {
    */
   long write(Call call, OpenDescriptor file, IoVector from, int flags) throws BadAddressException {
     long size = from.size();
-    long done = OpenDescriptor.transferred(call);
+    long transferred = OpenDescriptor.transferred(call);
     do {
-      byte[] data = from.gather(call, done, CHUNK_BYTES);
+      byte[] data = from.gather(call, transferred, CHUNK_BYTES);
       int count = file.descriptor().write(ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN));
       if (count == -Errno.EAGAIN && !call.isTimedOut() && !isNonBlocking(file, flags)) {
-        file.setTransferred(call, done);
-        return file.await(call, POLLOUT, timeoutNanos(file, /* sends= */ true));
+        file.setTransferred(call, transferred);
+        return file.await(call, POLLOUT, timeoutNanos(file, /* isSend= */ true));
       }
       if (count < 0) {
-        return done > 0 ? done : raiseIfBrokenPipe(call, count, flags);
+        return transferred > 0 ? transferred : raiseIfBrokenPipe(call, count, flags);
       }
-      done += count;
+      transferred += count;
       if (count < data.length && isNonBlocking(file, flags)) {
-        return done;
+        return transferred;
       }
-    } while (done < size);
-    return done;
+    } while (transferred < size);
+    return transferred;
   }
 
   /** Raises SIGPIPE for an EPIPE error unless MSG_NOSIGNAL is set. Returns {@code error}. */

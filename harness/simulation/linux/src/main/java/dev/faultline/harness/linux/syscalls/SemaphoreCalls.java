@@ -48,7 +48,7 @@ import java.util.stream.IntStream;
 /** Handles the System V semaphore calls. Permissions are not checked. See sysvipc(7). */
 final class SemaphoreCalls implements SyscallHandler {
 
-  private static final int PERMISSIONS = 0777;
+  private static final int PERMISSION_MASK = 0777;
 
   private final LongSupplier now;
 
@@ -67,11 +67,11 @@ final class SemaphoreCalls implements SyscallHandler {
       return !request.isBlocked() ? request.result() : call.isTimedOut() ? -Errno.EAGAIN : WAIT;
     }
     LinuxDisk disk = call.process().node().disk();
-    int first = (int) call.argument(0);
+    int keyOrId = (int) call.argument(0);
     if (call.syscall() == SEMGET) {
-      return semget(disk, first, (int) call.argument(1), (int) call.argument(2));
+      return semget(disk, keyOrId, (int) call.argument(1), (int) call.argument(2));
     }
-    SemaphoreSet set = disk.semaphores().get(first);
+    SemaphoreSet set = disk.semaphores().get(keyOrId);
     if (set == null) {
       return -Errno.EINVAL;
     }
@@ -79,7 +79,7 @@ final class SemaphoreCalls implements SyscallHandler {
       return semtimedop(call, set);
     }
     if ((int) call.argument(2) == IPC_RMID) {
-      disk.semaphores().remove(first);
+      disk.semaphores().remove(keyOrId);
       set.remove();
       return 0;
     }
@@ -103,7 +103,7 @@ final class SemaphoreCalls implements SyscallHandler {
     }
     return size == 0
         ? -Errno.EINVAL
-        : disk.addSemaphores(new SemaphoreSet(key, size, flags & PERMISSIONS));
+        : disk.addSemaphores(new SemaphoreSet(key, size, flags & PERMISSION_MASK));
   }
 
   /** Implements semop(2) and semtimedop(2). */
@@ -169,18 +169,18 @@ final class SemaphoreCalls implements SyscallHandler {
         yield 0;
       }
       case IPC_SET -> {
-        set.setMode(Structs.readInt(call, argument + SEM_PERM_MODE) & PERMISSIONS);
+        set.setMode(Structs.readInt(call, argument + SEM_PERM_MODE) & PERMISSION_MASK);
         yield 0;
       }
       default -> call.refuse("semctl command " + command, Errno.EINVAL);
     };
   }
 
-  private static long setValues(Call call, SemaphoreSet set, int first, int... values) {
+  private static long setValues(Call call, SemaphoreSet set, int firstIndex, int... values) {
     if (Arrays.stream(values).anyMatch(value -> value < 0 || value > SEMVMX)) {
       return -Errno.ERANGE;
     }
-    set.setValues(first, values, call.process().pid());
+    set.setValues(firstIndex, values, call.process().pid());
     return 0;
   }
 

@@ -17,12 +17,12 @@ final class SharedMemoryCalls implements SyscallHandler {
 
   @Override
   public long handle(Call call) throws BadAddressException {
-    int first = (int) call.argument(0);
+    int keyOrId = (int) call.argument(0);
     SharedMemory memory = call.process().node().disk().sharedMemory();
     return switch (call.syscall()) {
-      case SHMGET -> memory.shmget(call, first, call.argument(1), (int) call.argument(2));
-      case SHMAT -> memory.shmat(call, first, call.argument(1), call.argument(2));
-      default -> memory.shmctl(call, first, (int) call.argument(1), call.argument(2));
+      case SHMGET -> memory.shmget(call, keyOrId, call.argument(1), (int) call.argument(2));
+      case SHMAT -> memory.shmat(call, keyOrId, call.argument(1), call.argument(2));
+      default -> memory.shmctl(call, keyOrId, (int) call.argument(1), call.argument(2));
     };
   }
 }

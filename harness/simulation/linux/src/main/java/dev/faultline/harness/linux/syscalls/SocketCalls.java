@@ -73,7 +73,8 @@ final class SocketCalls implements SyscallHandler {
   /** Implements getpeername(2). */
   private static long getpeername(Call call, NetworkSocket socket) throws BadAddressException {
     boolean isConnected =
-        !(socket instanceof StreamSocket stream) || (stream.isConnected() && !stream.isOver());
+        !(socket instanceof StreamSocket stream)
+            || (stream.isConnected() && !stream.isDisconnected());
     return socket.remote() == null || !isConnected
         ? -Errno.ENOTCONN
         : writeAddress(call, socket, socket.remote());
@@ -135,8 +136,8 @@ final class SocketCalls implements SyscallHandler {
     if (!matchesFamily(socket, name)) {
       return socket.isIpv6() ? -Errno.EINVAL : -Errno.EAFNOSUPPORT;
     }
-    InetSocketAddress own = Objects.requireNonNull(SocketAddresses.toInetAddress(name));
-    return socket.bind(own.getAddress(), own.getPort());
+    InetSocketAddress localAddress = Objects.requireNonNull(SocketAddresses.toInetAddress(name));
+    return socket.bind(localAddress.getAddress(), localAddress.getPort());
   }
 
   private static boolean matchesFamily(NetworkSocket socket, byte[] name) {
@@ -156,7 +157,7 @@ final class SocketCalls implements SyscallHandler {
   private static long connect(Call call, OpenDescriptor file, NetworkSocket socket)
       throws BadAddressException {
     if (call.isRetry()) {
-      return ((StreamSocket) socket).isDialling()
+      return ((StreamSocket) socket).isConnecting()
           ? call.isTimedOut() ? -Errno.EINPROGRESS : WAIT
           : ((StreamSocket) socket).finishConnecting();
     }
@@ -165,8 +166,8 @@ final class SocketCalls implements SyscallHandler {
       return -Errno.EINVAL;
     }
     boolean disconnects = SocketAddresses.family(name) == AF_UNSPEC;
-    if (disconnects && socket instanceof UdpSocket datagrams) {
-      datagrams.disconnect();
+    if (disconnects && socket instanceof UdpSocket udpSocket) {
+      udpSocket.disconnect();
       return 0;
     }
     if (!SocketAddresses.isLongEnough(name, socket.isIpv6())) {
@@ -176,8 +177,8 @@ final class SocketCalls implements SyscallHandler {
       return -Errno.EAFNOSUPPORT;
     }
     InetSocketAddress to = Objects.requireNonNull(SocketAddresses.toInetAddress(name));
-    if (socket instanceof UdpSocket datagrams) {
-      return datagrams.connect(to);
+    if (socket instanceof UdpSocket udpSocket) {
+      return udpSocket.connect(to);
     }
     StreamSocket stream = (StreamSocket) socket;
     int result = stream.connect(to);
@@ -186,7 +187,7 @@ final class SocketCalls implements SyscallHandler {
     }
     return file.isNonBlocking()
         ? -Errno.EINPROGRESS
-        : file.await(call, POLLOUT, ReadWriteCalls.timeoutNanos(file, /* sends= */ true));
+        : file.await(call, POLLOUT, ReadWriteCalls.timeoutNanos(file, /* isSend= */ true));
   }
 
   /** Implements accept(2) and accept4(2). */
@@ -199,7 +200,7 @@ final class SocketCalls implements SyscallHandler {
     if (next == null) {
       return file.isNonBlocking() || call.isTimedOut()
           ? -Errno.EAGAIN
-          : file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* sends= */ false));
+          : file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* isSend= */ false));
     }
     InetSocketAddress remote = next.remote();
     if (remote != null) {

@@ -142,9 +142,9 @@ final class SocketOptions implements SyscallHandler {
       case SO_DOMAIN -> intValue(AF_UNIX);
       case SO_PEERCRED ->
           Structs.allocate(3 * Integer.BYTES)
-              .putInt(socket.peerCredentials().process())
-              .putInt(socket.peerCredentials().user())
-              .putInt(socket.peerCredentials().group())
+              .putInt(socket.peerCredentials().pid())
+              .putInt(socket.peerCredentials().uid())
+              .putInt(socket.peerCredentials().gid())
               .array();
       case SO_SNDBUF, SO_RCVBUF -> intValue(UnixSocket.BUFFER_BYTES);
       default -> intValue(0);
@@ -153,7 +153,7 @@ final class SocketOptions implements SyscallHandler {
 
   private static byte[] getsockopt(NetworkSocket socket, int level, int name) {
     boolean isStream = socket instanceof StreamSocket;
-    int value = socket.get(level, name);
+    int value = socket.getOption(level, name);
     if (level == SOL_SOCKET) {
       return switch (name) {
         case SO_TYPE -> intValue(isStream ? SOCK_STREAM : SOCK_DGRAM);
@@ -185,7 +185,7 @@ final class SocketOptions implements SyscallHandler {
 
   /** Implements setsockopt(2) for TCP and UDP. Timeouts are stored in microseconds. */
   private static long setsockopt(NetworkSocket socket, int level, int name, byte[] data) {
-    if (socket instanceof UdpSocket datagrams) {
+    if (socket instanceof UdpSocket udpSocket) {
       boolean isIpv4 =
           level == IPPROTO_IP && (name == IP_ADD_MEMBERSHIP || name == IP_DROP_MEMBERSHIP);
       boolean isIpv6 =
@@ -195,7 +195,7 @@ final class SocketOptions implements SyscallHandler {
         int length = isIpv4 ? 4 : 16;
         return data.length < length
             ? -Errno.EINVAL
-            : datagrams.join(joins, host(Arrays.copyOf(data, length)), null);
+            : udpSocket.setMembership(joins, toInetAddress(Arrays.copyOf(data, length)), null);
       }
     }
     if (level == IPPROTO_TCP && name == TCP_CONGESTION) {
@@ -214,7 +214,7 @@ final class SocketOptions implements SyscallHandler {
           if (data.length < 2 * Integer.BYTES) {
             return -Errno.EINVAL;
           }
-          socket.set(level, name, value.getInt() == 0 ? -1 : value.getInt());
+          socket.setOption(level, name, value.getInt() == 0 ? -1 : value.getInt());
           return 0;
         }
         case SO_RCVTIMEO, SO_SNDTIMEO -> {
@@ -222,17 +222,17 @@ final class SocketOptions implements SyscallHandler {
             return -Errno.EINVAL;
           }
           long micros = TimeUnit.SECONDS.toMicros(value.getLong()) + value.getLong();
-          socket.set(level, name, (int) Math.min(micros, Integer.MAX_VALUE));
+          socket.setOption(level, name, (int) Math.min(micros, Integer.MAX_VALUE));
           return 0;
         }
         default -> {}
       }
     }
-    socket.set(level, name, value.getInt());
+    socket.setOption(level, name, value.getInt());
     return 0;
   }
 
-  private static InetAddress host(byte[] address) {
+  private static InetAddress toInetAddress(byte[] address) {
     try {
       return InetAddress.getByAddress(address);
     } catch (UnknownHostException e) {

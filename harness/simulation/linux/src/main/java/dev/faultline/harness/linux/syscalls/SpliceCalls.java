@@ -70,24 +70,24 @@ final class SpliceCalls implements SyscallHandler {
 
   @Override
   public long handle(Call call) throws BadAddressException {
-    long first = call.argument(0);
-    long second = call.argument(1);
+    long arg0 = call.argument(0);
+    long arg1 = call.argument(1);
     return switch (call.syscall()) {
       case SENDFILE ->
           sendfile(
               call,
-              Endpoint.of(call, second, call.argument(2)),
-              Endpoint.of(call, first, 0),
+              Endpoint.of(call, arg1, call.argument(2)),
+              Endpoint.of(call, arg0, 0),
               call.argument(3));
       case SPLICE ->
           splice(
               call,
-              Endpoint.of(call, first, second),
+              Endpoint.of(call, arg0, arg1),
               Endpoint.of(call, call.argument(2), call.argument(3)),
               call.argument(4),
               call.argument(5));
-      case TEE -> tee(call, first, second);
-      default -> vmsplice(call, first, second);
+      case TEE -> tee(call, arg0, arg1);
+      default -> vmsplice(call, arg0, arg1);
     };
   }
 
@@ -137,10 +137,10 @@ final class SpliceCalls implements SyscallHandler {
     if ((from.isPipe() && from.offsetAddress != 0) || (to.isPipe() && to.offsetAddress != 0)) {
       return -Errno.ESPIPE;
     }
-    boolean hasWrongOffset =
+    boolean hasInvalidOffset =
         (from.emulated != null && from.offsetAddress != 0)
             || (to.emulated != null && to.offsetAddress != 0);
-    if (!(from.isPipe() || to.isPipe()) || hasWrongOffset) {
+    if (!(from.isPipe() || to.isPipe()) || hasInvalidOffset) {
       return -Errno.EINVAL;
     }
     return from.emulated == null && to.emulated != null
@@ -211,7 +211,7 @@ final class SpliceCalls implements SyscallHandler {
   /** Blocks until the source is readable or an emulated destination is writable. */
   private static long await(Call call, OpenDescriptor source, Endpoint to) {
     if (!call.isRetry() && to.emulated != null) {
-      return source.awaitEither(call, to.emulated.descriptor());
+      return source.awaitReadableOrWritable(call, to.emulated.descriptor());
     }
     return source.await(call, POLLIN, 0);
   }

@@ -46,15 +46,15 @@ final class StatCalls implements SyscallHandler {
 
   @Override
   public long handle(Call call) throws BadAddressException {
-    long first = call.argument(0);
-    long second = call.argument(1);
+    long arg0 = call.argument(0);
+    long arg1 = call.argument(1);
     return switch (call.syscall()) {
-      case STAT -> stat(call, new Target(AT_FDCWD, first, 0), second);
-      case LSTAT -> stat(call, new Target(AT_FDCWD, first, AT_SYMLINK_NOFOLLOW), second);
-      case FSTAT -> stat(call, Target.ofFd(first), second);
-      case NEWFSTATAT -> stat(call, new Target(first, second, call.argument(3)), call.argument(2));
-      case STATX -> stat(call, new Target(first, second, call.argument(2)), call.argument(4));
-      default -> utimensat(call, first, second);
+      case STAT -> stat(call, new Target(AT_FDCWD, arg0, 0), arg1);
+      case LSTAT -> stat(call, new Target(AT_FDCWD, arg0, AT_SYMLINK_NOFOLLOW), arg1);
+      case FSTAT -> stat(call, Target.ofFd(arg0), arg1);
+      case NEWFSTATAT -> stat(call, new Target(arg0, arg1, call.argument(3)), call.argument(2));
+      case STATX -> stat(call, new Target(arg0, arg1, call.argument(2)), call.argument(4));
+      default -> utimensat(call, arg0, arg1);
     };
   }
 
@@ -63,12 +63,12 @@ final class StatCalls implements SyscallHandler {
   }
 
   /** Implements stat(2), lstat(2), fstat(2), fstatat(2) and statx(2) with an injected statx. */
-  private long stat(Call call, Target file, long to) throws BadAddressException {
+  private long stat(Call call, Target file, long statAddress) throws BadAddressException {
     long scratch = call.scratch(SIZEOF_STATX + PATH_MAX);
     long path = file.path;
     if (path != SharedPage.EMPTY_STRING) {
       ProcPath proc = ProcPath.of(call, (int) file.dirfd, call.readString(path));
-      if (proc != null && proc.hasIds()) {
+      if (proc != null && proc.hasVirtualIds()) {
         path = proc.copyTo(call, scratch + SIZEOF_STATX);
       }
     }
@@ -95,7 +95,7 @@ final class StatCalls implements SyscallHandler {
           isByFd ? 0 : file.flags & AT_SYMLINK_NOFOLLOW);
     }
     metadata.virtualize(statx, nanos);
-    Structs.write(call, to, call.syscall() == STATX ? statx : FileMetadata.toStat(statx));
+    Structs.write(call, statAddress, call.syscall() == STATX ? statx : FileMetadata.toStat(statx));
     return 0;
   }
 

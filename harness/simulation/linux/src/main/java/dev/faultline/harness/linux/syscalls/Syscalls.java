@@ -1,8 +1,8 @@
 package dev.faultline.harness.linux.syscalls;
 
 import dev.faultline.harness.linux.abi.SystemCall;
-import dev.faultline.harness.linux.task.LinuxWorld;
 import dev.faultline.harness.linux.task.SignalTimers;
+import dev.faultline.harness.linux.task.SimulatedKernel;
 import dev.faultline.harness.linux.task.SyscallTable;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
@@ -18,9 +18,9 @@ public final class Syscalls {
 
   /**
    * Creates a world whose programs use {@code network}. The other parameters are those of {@link
-   * LinuxWorld}.
+   * SimulatedKernel}.
    */
-  public static LinuxWorld createWorld(
+  public static SimulatedKernel createKernel(
       VirtualScheduler scheduler,
       LoopbackNetwork network,
       RandomGenerator random,
@@ -30,10 +30,10 @@ public final class Syscalls {
     EmulatedFds files = new EmulatedFds(network);
     SyscallTable calls = new SyscallTable(files);
     files.registerIn(calls);
-    LinuxWorld world = new LinuxWorld(scheduler, random, watch, calls, folder);
-    calls.register(world.futexes(), SystemCall.FUTEX);
+    SimulatedKernel kernel = new SimulatedKernel(scheduler, random, watch, calls, folder);
+    calls.register(kernel.futexes(), SystemCall.FUTEX);
     new ClockCalls(scheduler::nowNanos).registerIn(calls);
-    new SignalTimers(scheduler, world.lifecycle().signals()).registerIn(calls);
+    new SignalTimers(scheduler, kernel.lifecycle().signals()).registerIn(calls);
     new SystemInfoCalls(scheduler::nowNanos, network).registerIn(calls);
     new SystemInfoFiles(scheduler::nowNanos, network).registerIn(calls);
     new StatCalls(scheduler::nowNanos).registerIn(calls);
@@ -42,13 +42,13 @@ public final class Syscalls {
     new SharedMemoryCalls().registerIn(calls);
     new SemaphoreCalls(scheduler::nowNanos).registerIn(calls);
     calls.register(new GetdentsCalls(scheduler::nowNanos), SystemCall.GETDENTS64);
-    new ProcessCalls(world.lifecycle()).registerIn(calls);
+    new ProcessCalls(kernel.lifecycle()).registerIn(calls);
     calls.register(new ChildWaitCalls(), SystemCall.WAIT4, SystemCall.WAITID);
     new FifoCalls().registerIn(calls);
     new AioCalls(scheduler.forAnyThread()).registerIn(calls);
     new DirectIoCalls().registerIn(calls);
     new DiskCalls(scheduler.forAnyThread()).registerIn(calls);
     new DirectoryEntryCalls().registerIn(calls);
-    return world;
+    return kernel;
   }
 }

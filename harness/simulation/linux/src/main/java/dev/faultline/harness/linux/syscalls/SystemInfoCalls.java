@@ -85,51 +85,51 @@ final class SystemInfoCalls implements SyscallHandler {
 
   @Override
   public long handle(Call call) throws BadAddressException {
-    long first = call.argument(0);
-    long second = call.argument(1);
+    long arg0 = call.argument(0);
+    long arg1 = call.argument(1);
     switch (call.syscall()) {
-      case UNAME -> call.write(first, uname(network.hostName(call.process().node())));
-      case SYSINFO -> call.write(first, sysinfo());
+      case UNAME -> call.write(arg0, uname(network.hostName(call.process().node())));
+      case SYSINFO -> call.write(arg0, sysinfo());
       case STATFS -> {
-        long error = call.inject(ACCESS, first, 0);
+        long error = call.inject(ACCESS, arg0, 0);
         if (error < 0) {
           return error;
         }
-        call.write(second, statfs());
+        call.write(arg1, statfs());
       }
-      case FSTATFS -> call.write(second, statfs());
+      case FSTATFS -> call.write(arg1, statfs());
       case GETCPU -> {
-        for (long each : new long[] {first, second}) {
+        for (long each : new long[] {arg0, arg1}) {
           if (each != 0) {
             call.write(each, new byte[Integer.BYTES]);
           }
         }
       }
       case GETRUSAGE -> {
-        if (Math.abs((int) first) > 1) {
+        if (Math.abs((int) arg0) > 1) {
           return -Errno.EINVAL;
         }
-        call.write(second, getrusage());
+        call.write(arg1, getrusage());
       }
       case GETRANDOM -> {
-        return getrandom(call, first, second);
+        return getrandom(call, arg0, arg1);
       }
       case GETRLIMIT -> {
-        return call.process().limits().prlimit(call, (int) first, 0, second);
+        return call.process().limits().prlimit(call, (int) arg0, 0, arg1);
       }
       case SETRLIMIT -> {
-        return call.process().limits().prlimit(call, (int) first, second, 0);
+        return call.process().limits().prlimit(call, (int) arg0, arg1, 0);
       }
       case PRLIMIT64 -> {
-        return prlimit64(call, first, second);
+        return prlimit64(call, arg0, arg1);
       }
       case SCHED_GETAFFINITY -> {
         call.write(call.argument(2), new byte[] {1, 0, 0, 0, 0, 0, 0, 0});
         return Long.BYTES;
       }
-      case SCHED_GETPARAM -> call.write(second, new byte[Integer.BYTES]);
+      case SCHED_GETPARAM -> call.write(arg1, new byte[Integer.BYTES]);
       case MLOCKALL -> { // Swapping cannot be observed in virtual time, so nothing is locked.
-        int flags = (int) first;
+        int flags = (int) arg0;
         return (flags & ~MCL_ONFAULT) == 0
                 || (flags & ~(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT)) != 0
             ? -Errno.EINVAL
@@ -164,11 +164,11 @@ final class SystemInfoCalls implements SyscallHandler {
   /** Returns the {@code struct utsname} of uname(2). */
   private static byte[] uname(String hostName) {
     String[] names = {"Linux", hostName, "6.1.0", "#1", "x86_64", "(none)"};
-    ByteBuffer all = Structs.allocate(names.length * UTSNAME_LENGTH);
+    ByteBuffer utsname = Structs.allocate(names.length * UTSNAME_LENGTH);
     for (int i = 0; i < names.length; i++) {
-      all.put(i * UTSNAME_LENGTH, names[i].getBytes(StandardCharsets.UTF_8));
+      utsname.put(i * UTSNAME_LENGTH, names[i].getBytes(StandardCharsets.UTF_8));
     }
-    return Structs.bytes(all);
+    return Structs.bytes(utsname);
   }
 
   /** Returns the {@code struct sysinfo} of sysinfo(2). */

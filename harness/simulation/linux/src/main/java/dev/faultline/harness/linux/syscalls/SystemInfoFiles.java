@@ -50,7 +50,7 @@ final class SystemInfoFiles implements SyscallHandler {
   private static final List<String> RANDOM_DEVICES = List.of("/dev/urandom", "/dev/random");
 
   /** The contents of the static files, by path. */
-  private static final Map<String, String> TEXTS = texts();
+  private static final Map<String, String> FILE_CONTENTS = loadFileContents();
 
   private final LongSupplier now;
   private final LoopbackNetwork network;
@@ -62,7 +62,7 @@ final class SystemInfoFiles implements SyscallHandler {
   }
 
   /** Parses {@code machine-files.txt}, in which each file starts with a line {@code >PATH}. */
-  private static Map<String, String> texts() {
+  private static Map<String, String> loadFileContents() {
     Map<String, String> texts = new LinkedHashMap<>();
     try (InputStream file = SystemInfoFiles.class.getResourceAsStream("machine-files.txt")) {
       String all = new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8);
@@ -100,17 +100,17 @@ final class SystemInfoFiles implements SyscallHandler {
     }
     LinuxThread thread = proc.thread();
     String text =
-        proc.rest().startsWith("/net/")
-            ? systemFile(call, "/proc" + proc.rest())
-            : processFile(process, thread == null ? process.pid() : thread.tid(), proc.rest());
-    if (text == null && proc.rest().equals("/comm") && (flags & (O_WRONLY | O_RDWR)) != 0) {
+        proc.subpath().startsWith("/net/")
+            ? systemFile(call, "/proc" + proc.subpath())
+            : processFile(process, thread == null ? process.pid() : thread.tid(), proc.subpath());
+    if (text == null && proc.subpath().equals("/comm") && (flags & (O_WRONLY | O_RDWR)) != 0) {
       text =
           ""; // pthread_setname_np(3) must succeed although /proc is read-only. The name is lost.
     }
     if (text != null) {
       return openMemfd(call, text, flags);
     }
-    return proc.hasIds()
+    return proc.hasVirtualIds()
         ? call.inject(OPENAT, AT_FDCWD, proc.copyTo(call, call.scratch(PATH_MAX)), flags, 0)
         : PASS_THROUGH;
   }
@@ -145,17 +145,17 @@ final class SystemInfoFiles implements SyscallHandler {
     return switch (path) {
       case "/etc/passwd" -> {
         Path home = call.process().node().view().directories().home();
-        yield Objects.requireNonNull(TEXTS.get(path)).replace("{home}", home.toString());
+        yield Objects.requireNonNull(FILE_CONTENTS.get(path)).replace("{home}", home.toString());
       }
       case "/etc/hostname", "/proc/sys/kernel/hostname" ->
           network.hostName(call.process().node()) + "\n";
       case "/etc/hosts" ->
           network.hosts().stream()
               .map(host -> host.address().getHostAddress() + " " + host.name() + "\n")
-              .collect(Collectors.joining("", Objects.requireNonNull(TEXTS.get(path)), ""));
+              .collect(Collectors.joining("", Objects.requireNonNull(FILE_CONTENTS.get(path)), ""));
       case "/proc/uptime" -> seconds + ".00 " + seconds + ".00\n";
       case "/proc/stat" -> {
-        String cpu = " " + ticks() + " 0 0 " + 100 * seconds + " 0 0 0 0 0 0\n";
+        String cpu = " " + cpuTicks() + " 0 0 " + 100 * seconds + " 0 0 0 0 0 0\n";
         yield "cpu " + cpu + "cpu0" + cpu + "btime 1704066200\nprocesses 200\n";
       }
       case "/proc/sys/kernel/random/uuid" -> {
@@ -166,8 +166,8 @@ final class SystemInfoFiles implements SyscallHandler {
       case "/proc/sys/kernel/random/boot_id" ->
           UUID.nameUUIDFromBytes(call.process().nodeName().getBytes(StandardCharsets.UTF_8)) + "\n";
       case "/proc/net/tcp", "/proc/net/tcp6" ->
-          TEXTS.get(path) + ProcNetTcp.of(call.process().node(), path.endsWith("6"));
-      default -> TEXTS.get(path);
+          FILE_CONTENTS.get(path) + ProcNetTcp.of(call.process().node(), path.endsWith("6"));
+      default -> FILE_CONTENTS.get(path);
     };
   }
 
@@ -177,16 +177,16 @@ final class SystemInfoFiles implements SyscallHandler {
    */
   private @Nullable String processFile(LinuxProcess process, int id, String file) {
     LinuxProcess parent = process.parent();
-    int parentNumber = parent == null ? 1 : parent.pid();
+    int parentPid = parent == null ? 1 : parent.pid();
     return switch (file) {
       case "/stat" ->
           "%d (program) S %d %d %d 0 -1 4194560 100 0 0 0 %d 0 0 0 20 0 %d 0 100 100000000 5000%s\n"
               .formatted(
                   id,
-                  parentNumber,
+                  parentPid,
                   process.pgid(),
                   process.sid(),
-                  ticks(),
+                  cpuTicks(),
                   process.threads().size(),
                   " 0".repeat(28));
       case "/statm" -> "25000 5000 1000 1000 0 10000 0\n";
@@ -208,14 +208,13 @@ final class SystemInfoFiles implements SyscallHandler {
           Cpus_allowed:\t1
           Cpus_allowed_list:\t0
           """
-              .formatted(
-                  process.pid(), parentNumber, FileMetadata.UID, process.threads().size(), id);
-      default -> TEXTS.get("/proc/self" + file);
+              .formatted(process.pid(), parentPid, FileMetadata.UID, process.threads().size(), id);
+      default -> FILE_CONTENTS.get("/proc/self" + file);
     };
   }
 
   /** Returns the reported CPU time in clock ticks of 10 ms. */
-  private long ticks() {
+  private long cpuTicks() {
     return TimeUnit.NANOSECONDS.toMillis(LinuxClock.cpuNanos(now.getAsLong())) / 10;
   }
 }

@@ -8,8 +8,8 @@ import dev.faultline.harness.linux.abi.Time;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.kernel.Descriptor;
+import dev.faultline.harness.simulation.kernel.DescriptorOwner;
 import dev.faultline.harness.simulation.kernel.Errno;
-import dev.faultline.harness.simulation.kernel.Owner;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ final class TimerFd extends Descriptor {
   /** The expirations since the last read. Those after the first are added by {@link #catchUp}. */
   private long expirations;
 
-  TimerFd(Owner owner, Scheduler scheduler, LinuxClock clock, int clockId) {
+  TimerFd(DescriptorOwner owner, Scheduler scheduler, LinuxClock clock, int clockId) {
     super(owner);
     this.scheduler = scheduler;
     this.clock = clock;
@@ -149,7 +149,7 @@ final class TimerFd extends Descriptor {
   }
 
   @Override
-  protected void closing() {
+  protected void onClose() {
     stopWatchingClock();
     if (timer != null) {
       timer.cancel();

@@ -69,9 +69,9 @@ final class TimerFdCalls implements SyscallHandler {
     return 0;
   }
 
-  private static void writeItimerspec(Call call, TimerFd timer, long to)
+  private static void writeItimerspec(Call call, TimerFd timer, long address)
       throws BadAddressException {
-    TimeStructs.writeTimespec(call, to, timer.intervalNanos());
-    TimeStructs.writeTimespec(call, to + SIZEOF_TIMESPEC, timer.remainingNanos());
+    TimeStructs.writeTimespec(call, address, timer.intervalNanos());
+    TimeStructs.writeTimespec(call, address + SIZEOF_TIMESPEC, timer.remainingNanos());
   }
 }

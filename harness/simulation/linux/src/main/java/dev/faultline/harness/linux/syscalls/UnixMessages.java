@@ -75,7 +75,7 @@ final class UnixMessages {
     byte[] data = header.data().gather(call, 0, MAX_MESSAGE_BYTES);
     int result = socket.send(ByteBuffer.wrap(data), files, to);
     if (result == -Errno.EAGAIN && to != null && !ReadWriteCalls.isNonBlocking(file, flags)) {
-      return file.awaitOther(call, to);
+      return file.awaitWritable(call, to);
     }
     return result < 0 ? ReadWriteCalls.raiseIfBrokenPipe(call, result, flags) : result;
   }

@@ -44,8 +44,8 @@ final class UnixSocketCalls implements SyscallHandler {
     };
   }
 
-  static UnixSocket.Identity credentials(Call call) {
-    return new UnixSocket.Identity(call.process().pid(), FileMetadata.UID, FileMetadata.UID);
+  static UnixSocket.Ucred credentials(Call call) {
+    return new UnixSocket.Ucred(call.process().pid(), FileMetadata.UID, FileMetadata.UID);
   }
 
   @Override
@@ -138,7 +138,7 @@ final class UnixSocketCalls implements SyscallHandler {
     if (result != -Errno.EAGAIN || file.isNonBlocking()) {
       return result;
     }
-    return file.awaitOther(call, to);
+    return file.awaitWritable(call, to);
   }
 
   /** Implements accept(2) and accept4(2). */

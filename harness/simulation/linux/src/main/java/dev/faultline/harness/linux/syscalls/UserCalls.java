@@ -23,7 +23,7 @@ import java.util.List;
  */
 final class UserCalls implements SyscallHandler {
 
-  private static final List<Integer> VERSIONS =
+  private static final List<Integer> CAPABILITY_VERSIONS =
       List.of(LINUX_CAPABILITY_VERSION_1, LINUX_CAPABILITY_VERSION_2, LINUX_CAPABILITY_VERSION_3);
 
   void registerIn(SyscallTable table) {
@@ -94,20 +94,22 @@ final class UserCalls implements SyscallHandler {
   private static long capabilities(Call call) throws BadAddressException {
     int version = Structs.readInt(call, call.argument(0));
     long data = call.argument(1);
-    if (!VERSIONS.contains(version)) {
+    if (!CAPABILITY_VERSIONS.contains(version)) {
       Structs.writeInt(call, call.argument(0), LINUX_CAPABILITY_VERSION_3);
       return data == 0 ? 0 : -Errno.EINVAL;
     }
-    ByteBuffer none =
+    ByteBuffer noCapabilities =
         Structs.allocate(
             version == LINUX_CAPABILITY_VERSION_1
                 ? SIZEOF_USER_CAP_DATA_STRUCT
                 : 2 * SIZEOF_USER_CAP_DATA_STRUCT);
     if (call.syscall() == CAPSET) {
-      return Structs.read(call, data, none.capacity()).equals(none) ? 0 : -Errno.EPERM;
+      return Structs.read(call, data, noCapabilities.capacity()).equals(noCapabilities)
+          ? 0
+          : -Errno.EPERM;
     }
     if (data != 0) {
-      Structs.write(call, data, none);
+      Structs.write(call, data, noCapabilities);
     }
     return 0;
   }

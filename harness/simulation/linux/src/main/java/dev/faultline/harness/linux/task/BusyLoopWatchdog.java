@@ -62,23 +62,23 @@ final class BusyLoopWatchdog implements AutoCloseable {
   private static final long SPINNING_BUDGET_NANOS = Duration.ofMillis(50).toNanos();
 
   /** One uninterrupted run of a thread, with the host ids of its process and thread. */
-  private record Slice(long number, int process, int thread, long budgetNanos) {}
+  private record Slice(long number, int hostPid, int hostTid, long budgetNanos) {}
 
   /** The CPU time of a thread in user mode and in the kernel, in ticks. */
   private record Ticks(long user, long system) {}
 
   /** A SIGSTOP that its thread has not received yet. */
-  private record Sent(Interruption reason, boolean hasDelayedCall) {}
+  private record PendingStop(Interruption reason, boolean hasDelayedCall) {}
 
-  private final CLibrary library = new CLibrary();
+  private final CLibrary libc = new CLibrary();
   private final Thread watcher = new Thread(this::watch, "loops of programs");
-  private volatile @Nullable Slice running;
+  private volatile @Nullable Slice currentSlice;
 
   /** The signals on their way, by host thread id. Guarded by this object. */
-  private final Map<Integer, Sent> sent = new HashMap<>();
+  private final Map<Integer, PendingStop> pendingStops = new HashMap<>();
 
   private volatile long intervalMillis = CHECK_INTERVAL_MILLIS;
-  private long slices;
+  private long sliceCount;
   private volatile boolean isClosed;
   private volatile boolean isBeingExamined;
 
@@ -93,11 +93,12 @@ final class BusyLoopWatchdog implements AutoCloseable {
         !thread.process().node().hasBusyLoops()
             ? BUDGET_NANOS
             : thread.isSpinning() ? SPINNING_BUDGET_NANOS : REPEAT_BUDGET_NANOS;
-    running = new Slice(++slices, thread.process().hostPid(), thread.tracee.tid(), budgetNanos);
+    currentSlice =
+        new Slice(++sliceCount, thread.process().hostPid(), thread.tracee.tid(), budgetNanos);
   }
 
   void end() {
-    running = null;
+    currentSlice = null;
   }
 
   /**
@@ -106,12 +107,12 @@ final class BusyLoopWatchdog implements AutoCloseable {
    * pending signal makes the kernel abort calls such as clone(2).
    */
   synchronized boolean endAtCall(LinuxThread thread) {
-    running = null;
-    Sent late = sent.isEmpty() ? null : sent.remove(thread.tracee.tid());
+    currentSlice = null;
+    PendingStop late = pendingStops.isEmpty() ? null : pendingStops.remove(thread.tracee.tid());
     if (late == null || late.hasDelayedCall()) { // An injected call may have discarded the signal.
       return false;
     }
-    sent.put(thread.tracee.tid(), new Sent(new Interruption(0, false), true));
+    pendingStops.put(thread.tracee.tid(), new PendingStop(new Interruption(0, false), true));
     return true;
   }
 
@@ -134,22 +135,23 @@ final class BusyLoopWatchdog implements AutoCloseable {
 
   /** Returns the CPU time of the running thread, or 0 if none is running. */
   long usedNanos() {
-    Slice now = running;
-    return now == null ? 0 : cpuNanos(now);
+    Slice slice = currentSlice;
+    return slice == null ? 0 : cpuNanos(slice);
   }
 
   /** Returns why {@code thread} has received a SIGSTOP, or null if this class did not send it. */
   synchronized @Nullable Interruption takeInterruption(LinuxThread thread) {
-    Sent received = sent.remove(thread.tracee.tid());
+    PendingStop received = pendingStops.remove(thread.tracee.tid());
     return received == null ? null : received.reason();
   }
 
   private void watch() {
     try {
       while (!isClosed) {
-        Slice before = running;
+        Slice before = currentSlice;
         Thread.sleep(intervalMillis);
-        if (before != null && before.equals(running)) { // Most slices end before the next check.
+        if (before != null
+            && before.equals(currentSlice)) { // Most slices end before the next check.
           watch(before);
         }
       }
@@ -163,7 +165,7 @@ final class BusyLoopWatchdog implements AutoCloseable {
     long startNanos = cpuNanos(slice);
     Ticks base = ticks(slice);
     long examinationTicks = FIRST_EXAMINATION_TICKS;
-    while (slice.equals(running)) {
+    while (slice.equals(currentSlice)) {
       Thread.sleep(FAST_CHECK_INTERVAL_MILLIS);
       Ticks now = ticks(slice);
       if (isBeingExamined) {
@@ -183,15 +185,15 @@ final class BusyLoopWatchdog implements AutoCloseable {
   }
 
   private synchronized void interrupt(Slice slice, Interruption reason) {
-    if (slice.equals(running)) {
-      sent.put(slice.thread(), new Sent(reason, false));
-      library.call(SystemCall.TGKILL, slice.process(), slice.thread(), SIGSTOP);
+    if (slice.equals(currentSlice)) {
+      pendingStops.put(slice.hostTid(), new PendingStop(reason, false));
+      libc.call(SystemCall.TGKILL, slice.hostPid(), slice.hostTid(), SIGSTOP);
     }
   }
 
   /** Reads the fields utime and stime of proc_pid_stat(5). */
   private static Ticks ticks(Slice slice) {
-    String text = read(slice, "stat");
+    String text = readProcFile(slice, "stat");
     if (text.isEmpty()) {
       return new Ticks(0, 0);
     }
@@ -200,12 +202,12 @@ final class BusyLoopWatchdog implements AutoCloseable {
   }
 
   private static long cpuNanos(Slice slice) {
-    String text = read(slice, "schedstat");
+    String text = readProcFile(slice, "schedstat");
     return text.isEmpty() ? 0 : Long.parseLong(text.substring(0, text.indexOf(' ')));
   }
 
-  private static String read(Slice slice, String name) {
-    Path file = Path.of("/proc", "" + slice.process(), "task", "" + slice.thread(), name);
+  private static String readProcFile(Slice slice, String name) {
+    Path file = Path.of("/proc", "" + slice.hostPid(), "task", "" + slice.hostTid(), name);
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (IOException _) {

@@ -30,11 +30,11 @@ public interface Call extends StoppedThread {
   LinuxProcess process();
 
   /**
-   * Reports that the simulator lacks the feature {@code what}, and returns the negated {@code
+   * Reports that the simulator lacks the feature {@code feature}, and returns the negated {@code
    * errno}.
    */
-  default long refuse(String what, int errno) {
-    process().node().reportUnsupported(what);
+  default long refuse(String feature, int errno) {
+    process().node().reportUnsupported(feature);
     return -errno;
   }
 
@@ -46,7 +46,7 @@ public interface Call extends StoppedThread {
   /**
    * Wakes the call at the given world time. Ignored on a retry, or if a deadline is already set.
    */
-  void setDeadline(long worldNanos);
+  void setDeadline(long trueTimeNanos);
 
   /**
    * Like {@link #setDeadline}, for a time on the node's CLOCK_REALTIME, which may be set meanwhile.
@@ -72,7 +72,7 @@ public interface Call extends StoppedThread {
   void saveState(Object state);
 
   /** Sets the byte count that the call returns, instead of EINTR, if a signal interrupts it. */
-  void setPartialResult(long partial);
+  void setPartialResult(long byteCount);
 
   /**
    * Lets only a fatal signal end the call's wait. Other signals stay pending until the call
@@ -89,7 +89,7 @@ public interface Call extends StoppedThread {
   boolean deliverUnmaskedSignal() throws BadAddressException;
 
   /** Sends a kernel-generated signal, such as SIGPIPE, to the calling thread. */
-  void raise(int number);
+  void raise(int signal);
 
   /**
    * Runs {@code task} once when the call completes, is interrupted by a signal, or ends with its

@@ -54,7 +54,7 @@ final class CallEvents {
   }
 
   /** Reports a call, which {@link #describe} has returned, with the result of its handler. */
-  void handled(LinuxThread thread, @Nullable String call, long result) {
+  void onHandled(LinuxThread thread, @Nullable String call, long result) {
     if (call == null) {
       return;
     }
@@ -68,8 +68,8 @@ final class CallEvents {
   /**
    * Runs {@code monitor} for a call that the scheduler does not see, and reports it if it writes.
    */
-  void unscheduled(LinuxThread thread, Consumer<LinuxThread> monitor) {
-    handled(
+  void runUnscheduled(LinuxThread thread, Consumer<LinuxThread> monitor) {
+    onHandled(
         thread,
         PathArgument.mayWrite(thread.syscall()) ? describe(thread) : null,
         SyscallHandler.PASS_THROUGH);
@@ -96,15 +96,15 @@ final class CallEvents {
   }
 
   /** Reports a write that went through the {@link GoIoFastPath}. */
-  void wroteWithoutStop(LinuxThread thread, int fd, byte[] data) {
+  void onFastPathWrite(LinuxThread thread, int fd, byte[] data) {
     if (isEnabled) {
       emit(thread, SyscallFormatter.ofWrite(thread, fd, data));
     }
   }
 
   private void emit(LinuxThread thread, String call) {
-    watch.happened(
-        new NodeEvent.Called(
+    watch.onEvent(
+        new NodeEvent.SyscallReturned(
             nowNanos.getAsLong(), thread.process().nodeName(), "" + thread.tid(), call));
   }
 }

@@ -11,7 +11,7 @@ import java.time.Duration;
 final class ClockLoopBackoff {
 
   /** How many calls in quick succession are not delayed. Each stands for 1,024 reads. */
-  private static final int FREE_CALLS = 2_000;
+  private static final int MAX_UNDELAYED_CALLS = 2_000;
 
   /** The longest time between two calls of a series, before and after the delays have begun. */
   private static final long MAX_GAP_NANOS = 100_000;
@@ -29,7 +29,7 @@ final class ClockLoopBackoff {
       delayNanos = 0;
     }
     lastCallNanos = nowNanos;
-    if (calls < FREE_CALLS) {
+    if (calls < MAX_UNDELAYED_CALLS) {
       calls++;
     } else {
       delayNanos = PollingBackoff.nextDelay(delayNanos);

@@ -53,7 +53,7 @@ final class CoreFile {
   private static final int CHUNK_BYTES = 1 << 16;
 
   /** 64 bits, little-endian, version 1. */
-  private static final int IDENTITY = 0x010102;
+  private static final int ELF_IDENT = 0x010102;
 
   private final LinuxProcess process;
   private final Tracee tracee;
@@ -78,7 +78,7 @@ final class CoreFile {
         Structs.allocate(SIZEOF_ELF64_EHDR + (regions.size() + 1) * SIZEOF_ELF64_PHDR);
     headers
         .putInt(ELFMAG)
-        .putInt(IDENTITY)
+        .putInt(ELF_IDENT)
         .putLong(0)
         .putShort(ET_CORE)
         .putShort(EM_X86_64)
@@ -127,7 +127,7 @@ final class CoreFile {
     boolean isChanged = !region.isExecutable() && region.hasPrivatePages(tracee.tid());
     // The first page of a library has the build id, by which debuggers find its symbols.
     long size =
-        isChanged || !hasLastingFile(region)
+        isChanged || !hasPersistentFile(region)
             ? region.length()
             : region.offset() == 0 ? PAGE_SIZE : 0;
     copy(region.start(), size, file, offset);
@@ -151,7 +151,7 @@ final class CoreFile {
     addNote(notes, NT_PRPSINFO, processInfo());
     addNote(notes, NT_AUXV, readProcFile("auxv"));
     addNote(
-        notes, NT_FILE, mappedFiles(regions.stream().filter(CoreFile::hasLastingFile).toList()));
+        notes, NT_FILE, mappedFiles(regions.stream().filter(CoreFile::hasPersistentFile).toList()));
     for (LinuxThread thread : process.threads()) {
       ByteBuffer status = Structs.allocate(SIZEOF_PRSTATUS).putInt(PRSTATUS_PID, thread.tid());
       status.position(PRSTATUS_REG).asLongBuffer().put(registers(thread));
@@ -167,7 +167,7 @@ final class CoreFile {
    */
   private static long[] registers(LinuxThread thread) {
     long[] registers = thread.registers().clone();
-    long offset = registers[RIP] - SharedPage.CODE;
+    long offset = registers[RIP] - SharedPage.CODE_ADDRESS;
     if (thread.isInCall() && offset >= 0 && offset < SharedPage.CODE_BYTES) {
       try {
         registers[RIP] = Structs.readLong(thread, registers[RSP]);
@@ -180,7 +180,7 @@ final class CoreFile {
   }
 
   /** Returns whether a debugger can read a region from its file. The shared page's will be gone. */
-  private static boolean hasLastingFile(MemoryRegion region) {
+  private static boolean hasPersistentFile(MemoryRegion region) {
     return region.hasFile() && !region.name().endsWith(SharedPage.FILE_NAME);
   }
 
@@ -218,11 +218,11 @@ final class CoreFile {
         ranges.putLong(each.start()).putLong(each.end()).putLong(each.offset() / PAGE_SIZE));
     ByteArrayOutputStream note = new ByteArrayOutputStream();
     note.writeBytes(ranges.array());
-    files.forEach(each -> note.writeBytes((lastingName(each) + '\0').getBytes(UTF_8)));
+    files.forEach(each -> note.writeBytes((persistentPath(each) + '\0').getBytes(UTF_8)));
     return note.toByteArray();
   }
 
-  private String lastingName(MemoryRegion region) {
+  private String persistentPath(MemoryRegion region) {
     String data = process.node().view().data() + "/";
     return region.name().startsWith(data)
         ? dataCopy + "/" + region.name().substring(data.length())

@@ -89,38 +89,38 @@ public final class ExecSetup {
       long[] addresses = rewriteAuxv(tracee, thread.process().node().random());
       long vdsoBase = addresses[0];
       Vdso functions = vdso(tracee, vdsoBase);
-      Calls calls = new Calls(tracee, vdsoBase + functions.syscallOffset());
+      SyscallInjector injector = new SyscallInjector(tracee, vdsoBase + functions.syscallOffset());
       if (directory != null) {
-        calls.inject(SystemCall.CHDIR, calls.copyString(directory.toString()));
-        closeInheritedFds(tracee, calls);
+        injector.inject(SystemCall.CHDIR, injector.copyString(directory.toString()));
+        closeInheritedFds(tracee, injector);
         // Descendants inherit this. If it fails, the patches still cover most uses.
         tracee.inject(/* isBeforeCall= */ false, SystemCall.PRCTL, PR_SET_TSC, PR_TSC_SIGSEGV);
       }
-      mapSharedPage(tracee, calls, thread.process().node().slot());
+      mapSharedPage(tracee, injector, thread.process().node().pageSlot());
       patchVdso(tracee, vdsoBase, functions);
       patchProgram(thread, addresses[1]);
       if (directory != null) {
-        long scratch = calls.scratch();
+        long scratch = injector.scratch();
         tracee.write(
             scratch, SeccompFilter.base(scratch, thread.process().node().view().confinement()));
-        calls.inject(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, scratch);
+        injector.inject(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, scratch);
         if (thread.process().node().disk().tracksWrites()) {
           tracee.write(scratch, SeccompFilter.forDiskWrites(scratch));
-          calls.inject(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, scratch);
+          injector.inject(SystemCall.SECCOMP, SECCOMP_SET_MODE_FILTER, 0, scratch);
         }
       }
-      calls.finish();
+      injector.finish();
     } catch (BadAddressException e) {
       throw new IllegalStateException("cannot access the initial stack of a new program", e);
     }
   }
 
   /** Closes the descriptors inherited from this JVM, except the standard streams. */
-  private static void closeInheritedFds(Tracee tracee, Calls calls) {
+  private static void closeInheritedFds(Tracee tracee, SyscallInjector injector) {
     try (Stream<Path> open = Files.list(Path.of("/proc", "" + tracee.tid(), "fd"))) {
       open.mapToInt(file -> Integer.parseInt(file.getFileName().toString()))
           .filter(fd -> fd >= STANDARD_FDS)
-          .forEach(fd -> calls.inject(SystemCall.CLOSE, fd));
+          .forEach(fd -> injector.inject(SystemCall.CLOSE, fd));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -167,29 +167,29 @@ public final class ExecSetup {
    */
   private static long[] rewriteAuxv(Tracee tracee, RandomGenerator random)
       throws BadAddressException {
-    long at = tracee.get(RSP);
-    at += Long.BYTES * (readLong(tracee, at) + 2); // Skip argc, argv and its terminator.
-    while (readLong(tracee, at) != 0) {
-      at += Long.BYTES; // Skip envp.
+    long address = tracee.get(RSP);
+    address += Long.BYTES * (readLong(tracee, address) + 2); // Skip argc, argv and its terminator.
+    while (readLong(tracee, address) != 0) {
+      address += Long.BYTES; // Skip envp.
     }
-    at += Long.BYTES;
+    address += Long.BYTES;
     long vdsoBase = 0;
     long entry = 0;
-    for (long type = readLong(tracee, at); type != AT_NULL; type = readLong(tracee, at)) {
-      long value = readLong(tracee, at + Long.BYTES);
+    for (long type = readLong(tracee, address); type != AT_NULL; type = readLong(tracee, address)) {
+      long value = readLong(tracee, address + Long.BYTES);
       if (type == AT_RANDOM) {
         byte[] bytes = new byte[AT_RANDOM_BYTES];
         random.nextBytes(bytes);
         tracee.write(value, bytes);
       } else if (type >= AT_UID && type <= AT_EGID) {
         tracee.write(
-            at + Long.BYTES, Structs.allocate(Long.BYTES).putLong(FileMetadata.UID).array());
+            address + Long.BYTES, Structs.allocate(Long.BYTES).putLong(FileMetadata.UID).array());
       } else if (type == AT_SYSINFO_EHDR) {
         vdsoBase = value;
       } else if (type == AT_ENTRY) {
         entry = value;
       }
-      at += 2 * Long.BYTES;
+      address += 2 * Long.BYTES;
     }
     return new long[] {vdsoBase, entry};
   }
@@ -201,8 +201,8 @@ public final class ExecSetup {
   }
 
   private Vdso vdso(Tracee tracee, long address) {
-    Vdso known = vdso;
-    if (known == null) {
+    Vdso cached = vdso;
+    if (cached == null) {
       byte[] image = new byte[MAX_VDSO_PAGES * PAGE_SIZE];
       int length = 0;
       for (byte[] part = new byte[PAGE_SIZE];
@@ -210,41 +210,43 @@ public final class ExecSetup {
           length += part.length) {
         System.arraycopy(part, 0, image, length, part.length);
       }
-      known = Vdso.of(Arrays.copyOf(image, length));
-      vdso = known;
+      cached = Vdso.of(Arrays.copyOf(image, length));
+      vdso = cached;
     }
-    return known;
+    return cached;
   }
 
   /** Maps the code of the {@link SharedPage} and the node's data area into the program. */
-  private void mapSharedPage(Tracee tracee, Calls calls, int slot) throws BadAddressException {
-    calls.inject(
+  private void mapSharedPage(Tracee tracee, SyscallInjector injector, int slot)
+      throws BadAddressException {
+    injector.inject(
         SystemCall.MMAP,
-        SharedPage.CODE,
+        SharedPage.CODE_ADDRESS,
         SharedPage.CODE_BYTES,
         PROT_READ | PROT_EXEC,
         MAP_PRIVATE | MAP_FIXED | MAP_ANONYMOUS,
         -1,
         0);
-    tracee.patch(SharedPage.CODE, SharedPage.functions());
+    tracee.patch(SharedPage.CODE_ADDRESS, SharedPage.machineCode());
     long file =
-        calls.inject(SystemCall.OPENAT, AT_FDCWD, calls.copyString(page.file().toString()), O_RDWR);
-    calls.inject(
+        injector.inject(
+            SystemCall.OPENAT, AT_FDCWD, injector.copyString(page.file().toString()), O_RDWR);
+    injector.inject(
         SystemCall.MMAP,
-        SharedPage.DATA,
+        SharedPage.DATA_ADDRESS,
         SharedPage.DATA_BYTES,
         PROT_READ | PROT_WRITE,
         MAP_SHARED | MAP_FIXED,
         file,
         SharedPage.offsetOf(slot));
-    calls.inject(SystemCall.CLOSE, file);
+    injector.inject(SystemCall.CLOSE, file);
   }
 
   /** Applies the executable's {@link CodePatches}, relocated to the actual entry point. */
   private void patchProgram(LinuxThread thread, long entry) {
     Tracee tracee = thread.tracee;
     Path file = Path.of("/proc", "" + tracee.tid(), "exe");
-    Map<Long, Integer> lengths = new LinkedHashMap<>();
+    Map<Long, Integer> rdtscLengths = new LinkedHashMap<>();
     try {
       CodePatches code =
           patchCache.computeIfAbsent(
@@ -254,10 +256,10 @@ public final class ExecSetup {
         long address = each.address() + entry - code.entry();
         tracee.patch(address, each.replacement(address));
         if (each.isRdtsc()) {
-          lengths.put(address, each.length());
+          rdtscLengths.put(address, each.length());
         }
       }
-      thread.process().setProgram(lengths, code.isGo());
+      thread.process().setProgram(rdtscLengths, code.isGo());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -273,34 +275,34 @@ public final class ExecSetup {
         .forEach((name, offset) -> {
           byte[] code =
               switch (name) {
-                case "__vdso_clock_gettime" -> jump(SharedPage.CLOCK_GETTIME);
-                case "__vdso_gettimeofday" -> jump(SharedPage.GETTIMEOFDAY);
-                case "__vdso_time" -> jump(SharedPage.TIME);
-                case "__vdso_clock_getres" -> call(SystemCall.CLOCK_GETRES);
-                case "__vdso_getcpu" -> call(SystemCall.GETCPU);
-                case "__vdso_getrandom" -> returnEnosys();
+                case "__vdso_clock_gettime" -> assembleJump(SharedPage.CLOCK_GETTIME);
+                case "__vdso_gettimeofday" -> assembleJump(SharedPage.GETTIMEOFDAY);
+                case "__vdso_time" -> assembleJump(SharedPage.TIME);
+                case "__vdso_clock_getres" -> assembleSyscall(SystemCall.CLOCK_GETRES);
+                case "__vdso_getcpu" -> assembleSyscall(SystemCall.GETCPU);
+                case "__vdso_getrandom" -> assembleEnosysStub();
                 default -> new byte[0];
               };
           tracee.patch(vdsoBase + offset, code);
         });
   }
 
-  private static ByteBuffer code(int length) {
+  private static ByteBuffer codeBuffer(int length) {
     return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
   }
 
   /** Assembles {@code movabs rax, function; jmp rax}. */
-  private static byte[] jump(int function) {
-    return code(12)
+  private static byte[] assembleJump(int function) {
+    return codeBuffer(12)
         .putShort((short) 0xb848)
-        .putLong(SharedPage.CODE + function)
+        .putLong(SharedPage.CODE_ADDRESS + function)
         .putShort((short) 0xe0ff)
         .array();
   }
 
   /** Assembles {@code mov eax, number; syscall; ret}. */
-  private static byte[] call(SystemCall call) {
-    return code(8)
+  private static byte[] assembleSyscall(SystemCall call) {
+    return codeBuffer(8)
         .put((byte) 0xb8)
         .putInt(call.number())
         .putShort((short) 0x050f)
@@ -309,8 +311,8 @@ public final class ExecSetup {
   }
 
   /** Assembles {@code mov rax, -ENOSYS; ret}. */
-  private static byte[] returnEnosys() {
-    return code(8)
+  private static byte[] assembleEnosysStub() {
+    return codeBuffer(8)
         .put((byte) 0x48)
         .putShort((short) 0xc0c7)
         .putInt(-Errno.ENOSYS)
@@ -319,12 +321,12 @@ public final class ExecSetup {
   }
 
   /** Injects system calls before the program starts, using a syscall instruction in the vDSO. */
-  private static final class Calls {
+  private static final class SyscallInjector {
 
     private final Tracee tracee;
     private final long entryPoint;
 
-    Calls(Tracee tracee, long address) {
+    SyscallInjector(Tracee tracee, long address) {
       this.tracee = tracee;
       this.entryPoint = tracee.get(RIP);
       tracee.set(RIP, address + Tracee.SYSCALL_BYTES);

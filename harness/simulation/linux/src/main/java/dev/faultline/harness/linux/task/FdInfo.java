@@ -47,7 +47,7 @@ public record FdInfo(long position, int flags) {
   }
 
   /** Returns {@code /proc/PID/fd/FD}, through which this JVM can reach a program's open file. */
-  public static Path link(Call call, long fd) {
+  public static Path procLink(Call call, long fd) {
     return procPath(call.process(), "fd").resolve(Integer.toString((int) fd));
   }
 

@@ -36,16 +36,16 @@ final class FunctionBreakpoints {
    *
    * @param firstBytes the first byte of each function, by address
    */
-  private record Program(Map<Long, Byte> firstBytes, OwnCode ownCode) {}
+  private record Program(Map<Long, Byte> firstBytes, ApplicationCode applicationCode) {}
 
-  private record Armed(CallWindow window, LinuxNode incarnation, int addressSpace) {}
+  private record ArmedWindow(CallWindow window, LinuxNode incarnation, int addressSpace) {}
 
   private final Tracer tracer;
   private final ThreadStacks stacks;
 
   // None of these maps and sets is iterated in an order that could affect the run.
   private final Map<String, Program> programs = new HashMap<>();
-  private final Set<Armed> armed = new HashSet<>();
+  private final Set<ArmedWindow> armed = new HashSet<>();
 
   FunctionBreakpoints(Tracer tracer, ThreadStacks stacks) {
     this.tracer = tracer;
@@ -57,10 +57,13 @@ final class FunctionBreakpoints {
     LinuxProcess process = thread.process();
     for (CallWindow window : tracer.callWindows()) {
       if (window.contains(process.nodeName(), nanos)
-          && armed.add(new Armed(window, process.node(), process.addressSpace()))) {
+          && armed.add(new ArmedWindow(window, process.node(), process.addressSpace()))) {
         Program program = programs.computeIfAbsent(key(thread), _ -> load(thread));
         if (program != null) {
-          program.firstBytes.keySet().forEach(at -> thread.tracee.patch(at, new byte[] {INT3}));
+          program
+              .firstBytes
+              .keySet()
+              .forEach(address -> thread.tracee.patch(address, new byte[] {INT3}));
         }
       }
     }
@@ -84,13 +87,15 @@ final class FunctionBreakpoints {
     Map<Long, Byte> firstBytes = new HashMap<>();
     byte[] first = new byte[1];
     functions.forEach((address, function) -> {
-      if (!OwnCode.isStandard(function)
+      if (!ApplicationCode.isStandardLibrary(function)
           && thread.tracee.readSome(address, first) == 1
           && first[0] != INT3) {
         firstBytes.put(address, first[0]);
       }
     });
-    return firstBytes.isEmpty() ? null : new Program(firstBytes, new OwnCode(functions.values()));
+    return firstBytes.isEmpty()
+        ? null
+        : new Program(firstBytes, new ApplicationCode(functions.values()));
   }
 
   /**
@@ -114,23 +119,26 @@ final class FunctionBreakpoints {
     tracee.writeRegisters();
     String node = thread.process().nodeName();
     if (tracer.callWindows().stream().anyMatch(window -> window.contains(node, nanos))) {
-      report(thread.stack(), program.ownCode, node, nanos);
+      report(thread.stack(), program.applicationCode, node, nanos);
     }
     return true;
   }
 
   /** Reports a function of the program, or a function of a library that the program calls. */
-  private void report(List<StackFrame> stack, OwnCode ownCode, String node, long nanos) {
+  private void report(
+      List<StackFrame> stack, ApplicationCode applicationCode, String node, long nanos) {
     List<StackFrame> frames = new ArrayList<>();
     for (int i = 0; i < stack.size(); i++) {
       StackFrame frame = stack.get(i);
-      boolean isCalledByOwn = i + 1 < stack.size() && ownCode.contains(stack.get(i + 1));
-      if (ownCode.contains(frame) || (isCalledByOwn && !OwnCode.isStandard(frame))) {
+      boolean isCalledByApplication =
+          i + 1 < stack.size() && applicationCode.contains(stack.get(i + 1));
+      if (applicationCode.contains(frame)
+          || (isCalledByApplication && !ApplicationCode.isStandardLibrary(frame))) {
         frames.add(frame);
       }
     }
     if (!frames.isEmpty()) {
-      tracer.happened(new TraceEvent.FunctionEntered(nanos, node, frames));
+      tracer.onEvent(new TraceEvent.FunctionEntered(nanos, node, frames));
     }
   }
 }

@@ -19,26 +19,26 @@ final class FutexWord {
    * one queue, with address space 0. Their pages are then looked up only if a wake finds a waiter
    * that it cannot match by address.
    */
-  record Queue(LinuxNode node, int addressSpace, long address) {
+  record QueueKey(LinuxNode node, int addressSpace, long address) {
 
     /** Written by hand, because the generated method is slow under C1 and runs on every call. */
     @Override
     public boolean equals(@Nullable Object other) {
-      return other instanceof Queue queue
-          && address == queue.address
-          && addressSpace == queue.addressSpace
-          && node == queue.node; // Test commands have different nodes but share a slot.
+      return other instanceof QueueKey queueKey
+          && address == queueKey.address
+          && addressSpace == queueKey.addressSpace
+          && node == queueKey.node; // Test commands have different nodes but share a slot.
     }
 
     @Override
     public int hashCode() {
-      return 31 * (31 * node.slot() + addressSpace) + Long.hashCode(address);
+      return 31 * (31 * node.pageSlot() + addressSpace) + Long.hashCode(address);
     }
   }
 
   private final LinuxThread thread;
   private final long address;
-  private final Queue queue;
+  private final QueueKey queueKey;
   private @Nullable String location;
 
   /** Creates a word. {@code isPrivate} stands for FUTEX_PRIVATE_FLAG. */
@@ -46,20 +46,20 @@ final class FutexWord {
     this.thread = thread;
     this.address = address;
     LinuxProcess process = thread.process();
-    this.queue =
+    this.queueKey =
         isPrivate
-            ? new Queue(process.node(), process.addressSpace(), address)
-            : new Queue(process.node(), 0, address % PAGE_SIZE);
+            ? new QueueKey(process.node(), process.addressSpace(), address)
+            : new QueueKey(process.node(), 0, address % PAGE_SIZE);
   }
 
   /** Looks up the word's page now, so that it can be compared after its mapping is gone. */
-  FutexWord located() {
+  FutexWord resolveLocation() {
     location();
     return this;
   }
 
-  Queue queue() {
-    return queue;
+  QueueKey queueKey() {
+    return queueKey;
   }
 
   /** Returns whether {@code other}, which must have the same queue, is the same memory. */

@@ -76,7 +76,7 @@ final class Futexes implements SyscallHandler {
   private final LongSupplier now;
 
   /** The wait queue of each futex, oldest waiter first. */
-  private final Map<FutexWord.Queue, List<Waiter>> waiters = new LinkedHashMap<>();
+  private final Map<FutexWord.QueueKey, List<Waiter>> waiters = new LinkedHashMap<>();
 
   /** Creates the handler. {@code now} supplies the world time. */
   Futexes(LongSupplier now) {
@@ -173,24 +173,24 @@ final class Futexes implements SyscallHandler {
       return -Errno.EAGAIN;
     }
     Waiter waiter = new Waiter(call, bitset, word);
-    waiters.computeIfAbsent(word.queue(), _ -> new ArrayList<>()).add(waiter);
+    waiters.computeIfAbsent(word.queueKey(), _ -> new ArrayList<>()).add(waiter);
     call.saveState(waiter);
     call.onCompletion(() -> dequeue(waiter));
     return WAIT;
   }
 
   private List<Waiter> waitersOn(FutexWord word) {
-    List<Waiter> found = new ArrayList<>(waiters.getOrDefault(word.queue(), List.of()));
+    List<Waiter> found = new ArrayList<>(waiters.getOrDefault(word.queueKey(), List.of()));
     found.removeIf(each -> !word.isSameAs(each.word));
     return found;
   }
 
   private void dequeue(Waiter waiter) {
-    List<Waiter> queue = waiters.get(waiter.word.queue());
+    List<Waiter> queue = waiters.get(waiter.word.queueKey());
     if (queue != null) {
       queue.remove(waiter);
       if (queue.isEmpty()) {
-        waiters.remove(waiter.word.queue());
+        waiters.remove(waiter.word.queueKey());
       }
     }
   }
@@ -242,7 +242,7 @@ final class Futexes implements SyscallHandler {
       }
       dequeue(each);
       each.word = to;
-      waiters.computeIfAbsent(to.queue(), _ -> new ArrayList<>()).add(each);
+      waiters.computeIfAbsent(to.queueKey(), _ -> new ArrayList<>()).add(each);
       requeued++;
     }
     return (long) woken + requeued;
@@ -280,7 +280,7 @@ final class Futexes implements SyscallHandler {
     call.write(
         call.argument(4),
         ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN).putInt(updated).array());
-    boolean holds =
+    boolean comparisonHolds =
         switch (encoded >>> 24 & 15) {
           case FUTEX_OP_CMP_EQ -> old == cmparg;
           case FUTEX_OP_CMP_NE -> old != cmparg;
@@ -291,7 +291,7 @@ final class Futexes implements SyscallHandler {
           default -> false;
         };
     int woken = futexWake(word, (int) call.argument(2), FUTEX_BITSET_MATCH_ANY);
-    return holds
+    return comparisonHolds
         ? (long) woken + futexWake(word(call, 4), (int) call.argument(3), FUTEX_BITSET_MATCH_ANY)
         : woken;
   }

@@ -36,47 +36,47 @@ public final class GoIoFastPath {
   private static final long CALL_NANOS = 200;
 
   // Offsets and sizes in the node's data area. They must match page.s.
-  private static final int ELAPSED = 0;
-  private static final int QUEUED = 96;
-  private static final int FILES = 3072;
-  private static final int QUEUE = 1 << 15;
+  private static final int ELAPSED_OFFSET = 0;
+  private static final int QUEUE_LENGTH_OFFSET = 96;
+  private static final int FD_TABLE_OFFSET = 3072;
+  private static final int QUEUE_OFFSET = 1 << 15;
   private static final int QUEUE_BYTES = 1 << 15;
   private static final int MAX_QUEUED_WRITE_BYTES = 8192;
   private static final int MAX_QUEUE_START = 24_560;
-  private static final int INPUT = 1 << 16;
+  private static final int INPUT_OFFSET = 1 << 16;
   private static final int INPUT_BYTES = 1 << 12;
 
   // A table entry has four ints: the descriptor, readable bytes, read state and writability.
-  private static final int LENGTH = 1;
-  private static final int STATE = 2;
-  private static final int ACCEPTS_WRITES = 3;
-  private static final int ENTRY = 4;
+  private static final int LENGTH_FIELD = 1;
+  private static final int STATE_FIELD = 2;
+  private static final int ACCEPTS_WRITES_FIELD = 3;
+  private static final int INTS_PER_ENTRY = 4;
   private static final int HAS_DATA = 0;
   private static final int IS_EMPTY = 1;
   private static final int WAS_READ = 2;
   private static final int IS_UNKNOWN = 3;
 
   private static final int NONE = -1;
-  private static final int[] NO_FILES = new int[MAX_FDS * ENTRY];
+  private static final int[] EMPTY_TABLE = new int[MAX_FDS * INTS_PER_ENTRY];
   private static final int CLOSED_EVENTS = POLLRDHUP | POLLHUP | POLLERR;
 
   static {
-    Arrays.fill(NO_FILES, NONE);
+    Arrays.fill(EMPTY_TABLE, NONE);
   }
 
   /** Receives each queued write after it has been applied. */
-  interface Writes {
-    void written(int fd, byte[] data);
+  interface WriteListener {
+    void onWrite(int fd, byte[] data);
   }
 
   /** A cached descriptor and the file that it referred to. */
-  private record Used(int number, OpenDescriptor file) {}
+  private record CachedFd(int fd, OpenDescriptor file) {}
 
   private final FdTable files;
   private final Refusals refusals;
 
   /** The cached descriptors, least recently used first. */
-  private final List<Used> used = new ArrayList<>(MAX_FDS + 1);
+  private final List<CachedFd> cachedFds = new ArrayList<>(MAX_FDS + 1);
 
   /** The version of {@link #files} against which the cache was last validated. */
   private int seenVersion;
@@ -85,10 +85,10 @@ public final class GoIoFastPath {
    * A heap copy of the page's descriptor table. It is copied in bulk, which costs about as much as
    * a single off-heap access.
    */
-  private final int[] table = new int[MAX_FDS * ENTRY];
+  private final int[] table = new int[MAX_FDS * INTS_PER_ENTRY];
 
-  /** The descriptors whose writes stop for {@link #queueStoppedWrite} instead of being queued. */
-  private final List<Integer> stopping = new ArrayList<>();
+  /** The descriptors whose writes stop for {@link #queueTrappedWrite} instead of being queued. */
+  private final List<Integer> trappedFds = new ArrayList<>();
 
   GoIoFastPath(FdTable files, Refusals refusals) {
     this.refusals = refusals;
@@ -96,101 +96,102 @@ public final class GoIoFastPath {
   }
 
   /** Marks {@code fd} as most recently used. Only non-blocking emulated files are cached. */
-  public void use(int fd) {
-    int last = used.size() - 1;
-    if (last >= 0 && used.get(last).number == fd && seenVersion == files.version()) {
+  public void markUsed(int fd) {
+    int last = cachedFds.size() - 1;
+    if (last >= 0 && cachedFds.get(last).fd == fd && seenVersion == files.version()) {
       return;
     }
     for (int i = 0; i <= last; i++) {
-      if (used.get(i).number == fd) {
-        used.remove(i);
+      if (cachedFds.get(i).fd == fd) {
+        cachedFds.remove(i);
         break;
       }
     }
     if (files.get(fd) instanceof OpenDescriptor file && file.isNonBlocking()) {
-      used.add(new Used(fd, file));
-      if (used.size() > MAX_FDS) {
-        used.removeFirst();
+      cachedFds.add(new CachedFd(fd, file));
+      if (cachedFds.size() > MAX_FDS) {
+        cachedFds.removeFirst();
       }
     }
   }
 
   /** Writes the state and readable data of the cached descriptors to {@code page}. */
   void publish(MemorySegment page) {
-    stopping.clear();
+    trappedFds.clear();
     if (seenVersion != files.version()) {
       seenVersion = files.version();
-      used.removeIf(each -> files.get(each.number) != each.file);
+      cachedFds.removeIf(each -> files.get(each.fd) != each.file);
     }
-    System.arraycopy(NO_FILES, 0, table, 0, table.length);
-    for (int index = 0; index < used.size(); ) {
-      Used each = used.get(index);
+    System.arraycopy(EMPTY_TABLE, 0, table, 0, table.length);
+    for (int index = 0; index < cachedFds.size(); ) {
+      CachedFd each = cachedFds.get(index);
       if (each.file.isNonBlocking()) {
         Descriptor file = each.file.descriptor();
-        int entry = index * ENTRY;
-        table[entry] = each.number;
-        table[entry + STATE] = state(page, index, file);
+        int entry = index * INTS_PER_ENTRY;
+        table[entry] = each.fd;
+        table[entry + STATE_FIELD] = publishInput(page, index, file);
         boolean acceptsWrites =
             file instanceof StreamSocket socket && socket.hasRoomFor(QUEUE_BYTES);
-        table[entry + ACCEPTS_WRITES] = acceptsWrites ? 1 : 0;
+        table[entry + ACCEPTS_WRITES_FIELD] = acceptsWrites ? 1 : 0;
         index++;
       } else {
-        used.remove(index);
+        cachedFds.remove(index);
       }
     }
-    MemorySegment.copy(table, 0, page, JAVA_INT, FILES, table.length);
+    MemorySegment.copy(table, 0, page, JAVA_INT, FD_TABLE_OFFSET, table.length);
   }
 
-  private int state(MemorySegment page, int index, Descriptor file) {
-    int ready = file.ready();
+  private int publishInput(MemorySegment page, int index, Descriptor file) {
+    int ready = file.readyEvents();
     if ((ready & (POLLIN | CLOSED_EVENTS)) == 0) {
       return IS_EMPTY;
     }
     int length = file.available();
-    boolean isKnown = file instanceof StreamSocket || file instanceof PipeEnd;
-    if (!isKnown || (ready & CLOSED_EVENTS) != 0 || length == 0 || length > INPUT_BYTES) {
+    boolean isStreamOrPipe = file instanceof StreamSocket || file instanceof PipeEnd;
+    if (!isStreamOrPipe || (ready & CLOSED_EVENTS) != 0 || length == 0 || length > INPUT_BYTES) {
       return IS_UNKNOWN;
     }
-    file.peek(page.asSlice(INPUT + (long) index * INPUT_BYTES, length).asByteBuffer());
-    table[index * ENTRY + LENGTH] = length;
+    file.peek(page.asSlice(INPUT_OFFSET + (long) index * INPUT_BYTES, length).asByteBuffer());
+    table[index * INTS_PER_ENTRY + LENGTH_FIELD] = length;
     return HAS_DATA;
   }
 
   /**
    * Makes the writes that {@code page} would queue stop instead, until the next {@link #publish}.
    */
-  void stopWrites(MemorySegment page) {
-    for (int entry = 0; entry < table.length; entry += ENTRY) {
-      long accepts = FILES + (long) (entry + ACCEPTS_WRITES) * Integer.BYTES;
-      if (page.get(JAVA_INT, accepts) == 1) {
-        page.set(JAVA_INT, accepts, 0);
-        stopping.add(table[entry]);
+  void trapWrites(MemorySegment page) {
+    for (int entry = 0; entry < table.length; entry += INTS_PER_ENTRY) {
+      long flagOffset = FD_TABLE_OFFSET + (long) (entry + ACCEPTS_WRITES_FIELD) * Integer.BYTES;
+      if (page.get(JAVA_INT, flagOffset) == 1) {
+        page.set(JAVA_INT, flagOffset, 0);
+        trappedFds.add(table[entry]);
       }
     }
   }
 
   /**
-   * Does what page.s would have done with a write that has stopped because of {@link #stopWrites}.
+   * Does what page.s would have done with a write that has stopped because of {@link #trapWrites}.
    * Returns false if it would have made a real system call, and otherwise true: the caller must
    * then skip the call, and let it return {@code length}.
    */
-  boolean queueStoppedWrite(MemorySegment page, Tracee tracee, int fd, long address, long length) {
-    int at = page.get(JAVA_INT, QUEUED);
-    if (!stopping.contains(fd)
+  boolean queueTrappedWrite(MemorySegment page, Tracee tracee, int fd, long address, long length) {
+    int offset = page.get(JAVA_INT, QUEUE_LENGTH_OFFSET);
+    if (!trappedFds.contains(fd)
         || length < 1
         || length > MAX_QUEUED_WRITE_BYTES
-        || at > MAX_QUEUE_START) {
+        || offset > MAX_QUEUE_START) {
       return false;
     }
     byte[] data = new byte[(int) length];
     if (tracee.readSome(address, data) != length) {
       return false;
     }
-    page.set(JAVA_INT, QUEUE + at, fd);
-    page.set(JAVA_INT, QUEUE + at + Integer.BYTES, data.length);
-    MemorySegment.copy(data, 0, page, JAVA_BYTE, QUEUE + at + 2L * Integer.BYTES, data.length);
-    page.set(JAVA_INT, QUEUED, at + queuedBytes(data.length));
-    page.set(JAVA_LONG, ELAPSED, page.get(JAVA_LONG, ELAPSED) + CALL_NANOS);
+    page.set(JAVA_INT, QUEUE_OFFSET + offset, fd);
+    page.set(JAVA_INT, QUEUE_OFFSET + offset + Integer.BYTES, data.length);
+    MemorySegment.copy(
+        data, 0, page, JAVA_BYTE, QUEUE_OFFSET + offset + 2L * Integer.BYTES, data.length);
+    page.set(JAVA_INT, QUEUE_LENGTH_OFFSET, offset + queuedBytes(data.length));
+    page.set(JAVA_LONG, ELAPSED_OFFSET, page.get(JAVA_LONG, ELAPSED_OFFSET) + CALL_NANOS);
     return true;
   }
 
@@ -200,45 +201,47 @@ public final class GoIoFastPath {
 
   /** Empties the descriptor table in {@code page}, so that every read and write stops. */
   void clear(MemorySegment page) {
-    stopping.clear();
-    MemorySegment.copy(NO_FILES, 0, page, JAVA_INT, FILES, NO_FILES.length);
+    trappedFds.clear();
+    MemorySegment.copy(EMPTY_TABLE, 0, page, JAVA_INT, FD_TABLE_OFFSET, EMPTY_TABLE.length);
   }
 
   /** Applies the reads and writes that the program made through {@code page} to the files. */
-  void apply(MemorySegment page, Writes writes) {
-    MemorySegment.copy(page, JAVA_INT, FILES, table, 0, table.length);
-    for (int entry = 0; entry < table.length; entry += ENTRY) {
-      if (table[entry] != NONE && table[entry + STATE] == WAS_READ) {
-        page.set(JAVA_INT, FILES + (long) (entry + STATE) * Integer.BYTES, IS_EMPTY);
+  void apply(MemorySegment page, WriteListener listener) {
+    MemorySegment.copy(page, JAVA_INT, FD_TABLE_OFFSET, table, 0, table.length);
+    for (int entry = 0; entry < table.length; entry += INTS_PER_ENTRY) {
+      if (table[entry] != NONE && table[entry + STATE_FIELD] == WAS_READ) {
+        page.set(
+            JAVA_INT, FD_TABLE_OFFSET + (long) (entry + STATE_FIELD) * Integer.BYTES, IS_EMPTY);
         Descriptor file = file(table[entry]);
-        file.read(ByteBuffer.allocate(table[entry + LENGTH]));
+        file.read(ByteBuffer.allocate(table[entry + LENGTH_FIELD]));
         if (file instanceof StreamSocket) {
           refusals.countNetworkRead();
         }
       }
     }
-    int end = page.get(JAVA_INT, QUEUED);
+    int end = page.get(JAVA_INT, QUEUE_LENGTH_OFFSET);
     if (end == 0) {
       return;
     }
-    page.set(JAVA_INT, QUEUED, 0);
-    for (int at = 0; at < end; ) {
-      int fd = page.get(JAVA_INT, QUEUE + at);
-      int length = page.get(JAVA_INT, QUEUE + at + Integer.BYTES);
-      byte[] data = page.asSlice(QUEUE + at + 2L * Integer.BYTES, length).toArray(JAVA_BYTE);
+    page.set(JAVA_INT, QUEUE_LENGTH_OFFSET, 0);
+    for (int offset = 0; offset < end; ) {
+      int fd = page.get(JAVA_INT, QUEUE_OFFSET + offset);
+      int length = page.get(JAVA_INT, QUEUE_OFFSET + offset + Integer.BYTES);
+      byte[] data =
+          page.asSlice(QUEUE_OFFSET + offset + 2L * Integer.BYTES, length).toArray(JAVA_BYTE);
       file(fd).write(ByteBuffer.wrap(data));
-      writes.written(fd, data);
-      at += queuedBytes(length);
+      listener.onWrite(fd, data);
+      offset += queuedBytes(length);
     }
   }
 
   private Descriptor file(int fd) {
-    for (Used each : used) {
-      if (each.number == fd) {
+    for (CachedFd each : cachedFds) {
+      if (each.fd == fd) {
         return each.file.descriptor();
       }
     }
     throw new IllegalStateException(
-        "file descriptor " + fd + " is not among the cached ones: " + used);
+        "file descriptor " + fd + " is not among the cached ones: " + cachedFds);
   }
 }

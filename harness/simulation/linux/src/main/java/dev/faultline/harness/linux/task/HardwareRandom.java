@@ -99,7 +99,7 @@ final class HardwareRandom {
         if (address >= 0) {
           patchFile(
               thread,
-              FdInfo.link(thread, thread.argument(4)),
+              FdInfo.procLink(thread, thread.argument(4)),
               address,
               thread.argument(1),
               thread.argument(5));
@@ -122,7 +122,7 @@ final class HardwareRandom {
     FileVersion version = new FileVersion(attributes.fileKey(), attributes.lastModifiedTime());
     List<Long> found = offsets.get(version);
     if (found == null) {
-      found = attributes.isRegularFile() ? RdrandScanner.inFile(file) : List.of();
+      found = attributes.isRegularFile() ? RdrandScanner.findInFile(file) : List.of();
       offsets.put(version, found);
     }
     return found;
@@ -147,7 +147,7 @@ final class HardwareRandom {
       return; // The kernel rejects the call.
     }
     long end = address + Math.ceilDiv(length, PAGE_SIZE) * PAGE_SIZE;
-    for (long each : find(thread, new MemoryRegion(address, end, "rw-p", 0, ""))) {
+    for (long each : findInstructions(thread, new MemoryRegion(address, end, "rw-p", 0, ""))) {
       patch(thread, each);
     }
   }
@@ -161,12 +161,13 @@ final class HardwareRandom {
     }
   }
 
-  private static List<Long> find(LinuxThread thread, MemoryRegion region) throws IOException {
+  private static List<Long> findInstructions(LinuxThread thread, MemoryRegion region)
+      throws IOException {
     List<Long> addresses = new ArrayList<>();
     for (MemoryRegion.Pages pages : region.touchedPages(thread.tracee.tid())) {
       byte[] code = new byte[pages.length()];
       thread.tracee.readSome(pages.address(), code);
-      RdrandScanner.in(code).forEach(index -> addresses.add(pages.address() + index));
+      RdrandScanner.findInCode(code).forEach(index -> addresses.add(pages.address() + index));
     }
     return addresses;
   }
@@ -181,7 +182,7 @@ final class HardwareRandom {
       for (MemoryRegion each : MemoryRegion.of(thread.tracee.tid())) {
         if (each.isExecutable()
             && (each.isWritable() || each.isShared())
-            && !find(thread, each).isEmpty()) {
+            && !findInstructions(thread, each).isEmpty()) {
           process.node().reportNondeterminism("generated code contains rdrand or rdseed");
           return;
         }
@@ -205,12 +206,14 @@ final class HardwareRandom {
     tracee.readRegisters();
     byte[] code = new byte[MAX_INSTRUCTION_BYTES];
     tracee.readSome(tracee.get(RIP), code);
-    int at = RdrandScanner.prefixLength(code, 0);
-    if (code[at] != 0x0f || code[at + 1] != UD1_OPCODE || (code[at + 2] & 0xf0) != 0xf0) {
+    int opcodeIndex = RdrandScanner.prefixLength(code, 0);
+    if (code[opcodeIndex] != 0x0f
+        || code[opcodeIndex + 1] != UD1_OPCODE
+        || (code[opcodeIndex + 2] & 0xf0) != 0xf0) {
       return false;
     }
-    int rex = at > 0 && code[at - 1] != 0x66 ? code[at - 1] : 0;
-    int register = Tracee.registerIndex((rex & 1) << 3 | (code[at + 2] & 7));
+    int rex = opcodeIndex > 0 && code[opcodeIndex - 1] != 0x66 ? code[opcodeIndex - 1] : 0;
+    int register = Tracee.registerIndex((rex & 1) << 3 | (code[opcodeIndex + 2] & 7));
     long value = thread.process().node().hardwareRandom().nextLong();
     if ((rex & 8) == 0) { // Writing 32 bits clears the rest of a register, and writing 16 keeps it.
       value =
@@ -220,7 +223,7 @@ final class HardwareRandom {
     }
     tracee.set(register, value);
     tracee.set(EFLAGS, (tracee.get(EFLAGS) & ~STATUS_FLAGS) | CARRY_FLAG);
-    tracee.set(RIP, tracee.get(RIP) + at + 3);
+    tracee.set(RIP, tracee.get(RIP) + opcodeIndex + 3);
     tracee.writeRegisters();
     return true;
   }

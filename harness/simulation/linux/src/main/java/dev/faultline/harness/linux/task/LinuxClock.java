@@ -39,13 +39,13 @@ public final class LinuxClock {
   }
 
   /** Returns CLOCK_MONOTONIC at the given world time. */
-  public long monotonic(long worldNanos) {
-    return Math.max(clock.at(worldNanos) + INITIAL_UPTIME_NANOS, lastObservedNanos);
+  public long monotonic(long trueTimeNanos) {
+    return Math.max(clock.monotonicAt(trueTimeNanos) + INITIAL_UPTIME_NANOS, lastObservedNanos);
   }
 
   /** Returns CLOCK_REALTIME at the given world time. */
-  public long realtime(long worldNanos) {
-    return clock.wallAt(worldNanos) + EPOCH_NANOS;
+  public long realtime(long trueTimeNanos) {
+    return clock.wallAt(trueTimeNanos) + EPOCH_NANOS;
   }
 
   /** Records a monotonic time that a program has seen. Later readings are never lower. */
@@ -54,29 +54,31 @@ public final class LinuxClock {
   }
 
   /** Returns the value of a clock at the given world time. */
-  public long read(int clockId, long worldNanos) {
+  public long read(int clockId, long trueTimeNanos) {
     return Time.isRealtime(clockId)
-        ? realtime(worldNanos)
+        ? realtime(trueTimeNanos)
         : clockId == CLOCK_PROCESS_CPUTIME_ID || clockId == CLOCK_THREAD_CPUTIME_ID || clockId < 0
-            ? cpuNanos(worldNanos)
-            : monotonic(worldNanos);
+            ? cpuNanos(trueTimeNanos)
+            : monotonic(trueTimeNanos);
   }
 
   /** Returns the deterministic CPU time reported for every process and thread. */
-  public static long cpuNanos(long worldNanos) {
-    return worldNanos / CPU_TIME_DIVISOR;
+  public static long cpuNanos(long trueTimeNanos) {
+    return trueTimeNanos / CPU_TIME_DIVISOR;
   }
 
   /** Returns the world time at which the monotonic clock will have advanced by {@code nanos}. */
-  public long deadlineAfter(long nanos, long worldNanos) {
-    return Math.max(worldNanos, clock.whenItShows(clock.at(worldNanos) + Math.max(nanos, 0)));
+  public long deadlineAfter(long nanos, long trueTimeNanos) {
+    return Math.max(
+        trueTimeNanos,
+        clock.whenMonotonicReaches(clock.monotonicAt(trueTimeNanos) + Math.max(nanos, 0)));
   }
 
   /** Returns the world time at which a clock will reach {@code timeNanos}, at its current rate. */
-  public long deadlineAt(int clockId, long timeNanos, long worldNanos) {
+  public long deadlineAt(int clockId, long timeNanos, long trueTimeNanos) {
     return Time.isRealtime(clockId)
-        ? clock.whenWallShows(timeNanos - EPOCH_NANOS, worldNanos)
-        : deadlineAfter(timeNanos - read(clockId, worldNanos), worldNanos);
+        ? clock.whenWallReaches(timeNanos - EPOCH_NANOS, trueTimeNanos)
+        : deadlineAfter(timeNanos - read(clockId, trueTimeNanos), trueTimeNanos);
   }
 
   /**

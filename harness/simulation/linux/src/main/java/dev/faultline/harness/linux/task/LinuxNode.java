@@ -3,7 +3,7 @@ package dev.faultline.harness.linux.task;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.LinuxDisk;
 import dev.faultline.harness.linux.trace.SharedPage;
-import dev.faultline.harness.simulation.kernel.Owner;
+import dev.faultline.harness.simulation.kernel.DescriptorOwner;
 import dev.faultline.harness.simulation.sites.CallSites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,13 +21,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** One incarnation of a node, from start to exit: its main process and all descendants. */
-public final class LinuxNode implements Owner {
+public final class LinuxNode implements DescriptorOwner {
 
   /** Virtual pids start above this, because programs take low pids for system processes. */
   private static final int FIRST_PID = 100;
 
   private final String name;
-  private final int slot;
+  private final int pageSlot;
   private final LinuxClock clock;
   private final RandomGenerator random;
   private final RandomGenerator hardwareRandom;
@@ -36,7 +36,7 @@ public final class LinuxNode implements Owner {
   private final FileSystemView view;
   private final WriteMonitor writeMonitor;
   private final Path log;
-  private final IntConsumer exited;
+  private final IntConsumer exitListener;
   private final List<LinuxProcess> processes = new ArrayList<>();
   private final List<LinuxThread> parked = new ArrayList<>();
   private final Refusals refusals;
@@ -52,17 +52,17 @@ public final class LinuxNode implements Owner {
   /**
    * Creates a node without processes.
    *
-   * @param slot its slot in the {@link SharedPage}
+   * @param pageSlot its slot in the {@link SharedPage}
    * @param incarnation which start of the node this is, from 1; each gets a different range of pids
    * @param random the source of the randomness that its programs get from the kernel
    * @param hardwareRandom the source of RDRAND and RDSEED
    * @param nowNanos supplies the world time
    * @param log the file that receives standard output and standard error
-   * @param exited receives the main process's wait status if it exits by itself
+   * @param exitListener receives the main process's wait status if it exits by itself
    */
   public LinuxNode(
       String name,
-      int slot,
+      int pageSlot,
       int incarnation,
       LinuxClock clock,
       RandomGenerator random,
@@ -71,19 +71,19 @@ public final class LinuxNode implements Owner {
       FileSystemView view,
       LongSupplier nowNanos,
       Path log,
-      IntConsumer exited) {
+      IntConsumer exitListener) {
     this.name = name;
-    this.slot = slot;
+    this.pageSlot = pageSlot;
     this.clock = clock;
     this.random = random;
     this.hardwareRandom = hardwareRandom;
     this.disk = disk;
     this.view = view;
     this.log = log;
-    this.refusals = new Refusals(nowNanos, slot == SharedPage.COMMAND_SLOT);
+    this.refusals = new Refusals(nowNanos, pageSlot == SharedPage.COMMAND_SLOT);
     this.writeMonitor = new WriteMonitor(view, refusals, this::appendToLog);
     this.tsc = new TimeStampCounter(nowNanos);
-    this.exited = exited;
+    this.exitListener = exitListener;
     this.lastPid = FIRST_PID + 1000 * (incarnation - 1);
   }
 
@@ -92,8 +92,8 @@ public final class LinuxNode implements Owner {
     return name;
   }
 
-  int slot() {
-    return slot;
+  int pageSlot() {
+    return pageSlot;
   }
 
   LinuxClock clock() {
@@ -197,8 +197,8 @@ public final class LinuxNode implements Owner {
     isTerminating = true;
   }
 
-  void exited(int code) {
-    exited.accept(code);
+  void notifyExit(int waitStatus) {
+    exitListener.accept(waitStatus);
   }
 
   // Pauses.
@@ -227,17 +227,17 @@ public final class LinuxNode implements Owner {
   // Diagnostics.
 
   /** Logs that a program used a feature that the simulator lacks, once per feature. */
-  public void reportUnsupported(String what) {
-    if (refusals.add(what)) {
-      appendToLog("the simulator does not provide " + what);
+  public void reportUnsupported(String feature) {
+    if (refusals.add(feature)) {
+      appendToLog("the simulator does not provide " + feature);
     }
   }
 
-  private void appendToLog(String what) {
+  private void appendToLog(String message) {
     try {
       Files.writeString(
           log,
-          "[simulation: " + what + "]\n",
+          "[simulation: " + message + "]\n",
           StandardCharsets.UTF_8,
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND);

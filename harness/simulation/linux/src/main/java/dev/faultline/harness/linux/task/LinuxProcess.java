@@ -25,7 +25,7 @@ public final class LinuxProcess {
   private int addressSpace;
 
   private final List<LinuxThread> threads = new ArrayList<>();
-  private final ClockLoopBackoff clockLoops = new ClockLoopBackoff();
+  private final ClockLoopBackoff clockLoopBackoff = new ClockLoopBackoff();
   private final List<SignalFd> signalFds = new ArrayList<>();
   private final List<PidFd> pidFds = new ArrayList<>();
   private final TreeMap<Integer, SignalTimers.Timer> timers = new TreeMap<>();
@@ -42,7 +42,7 @@ public final class LinuxProcess {
   private int hostPid;
   private final ResourceLimits limits;
   private final GroupStop groupStop = new GroupStop();
-  private final Map<Integer, List<DirectoryEntry>> listings = new LinkedHashMap<>();
+  private final Map<Integer, List<DirectoryEntry>> directoryListings = new LinkedHashMap<>();
   private int tracedFdLimit;
   private boolean hasExited;
   private int status;
@@ -108,8 +108,8 @@ public final class LinuxProcess {
   }
 
   /** Returns the cached listings of the directories being read, by file descriptor. */
-  public Map<Integer, List<DirectoryEntry>> listings() {
-    return listings;
+  public Map<Integer, List<DirectoryEntry>> directoryListings() {
+    return directoryListings;
   }
 
   /** Returns the bound below which the seccomp filters also trace calls on real descriptors. */
@@ -129,7 +129,7 @@ public final class LinuxProcess {
   void exec() {
     addressSpace = node.newAddressSpace();
     fds.exec();
-    listings.clear();
+    directoryListings.clear();
   }
 
   /** Returns the parent, or null if it has exited or this is the main process. */
@@ -176,15 +176,15 @@ public final class LinuxProcess {
    * Remembers the details of a signal until its delivery. As in the kernel, only real-time signals
    * are queued more than once.
    */
-  void recordSent(SignalInfo signal) {
+  void recordSentSignal(SignalInfo signal) {
     if (!signal.isRealTime()) {
-      takeSent(signal.signal());
+      takeSentSignal(signal.signal());
     }
     sentSignals.add(signal);
   }
 
   /** Removes and returns the details of a signal that the simulator sent, or returns null. */
-  @Nullable SignalInfo takeSent(int signal) {
+  @Nullable SignalInfo takeSentSignal(int signal) {
     for (SignalInfo each : sentSignals) {
       if (each.signal() == signal) {
         sentSignals.remove(each);
@@ -207,7 +207,9 @@ public final class LinuxProcess {
 
   /** Returns the descriptor of the last epoll instance used if it has no ready events, else -1. */
   int idleEpollFd() {
-    return lastEpoll == null || lastEpoll.isClosed() || lastEpoll.ready() != 0 ? -1 : lastEpollFd;
+    return lastEpoll == null || lastEpoll.isClosed() || lastEpoll.readyEvents() != 0
+        ? -1
+        : lastEpollFd;
   }
 
   /** Returns the cache of descriptors that a Go program can use without a stop. */
@@ -292,9 +294,9 @@ public final class LinuxProcess {
    */
   boolean isInOrphanedGroup() {
     for (LinuxProcess each : node.processes()) {
-      LinuxProcess itsParent = each.parent();
+      LinuxProcess memberParent = each.parent();
       boolean hasParentInSession =
-          itsParent != null && itsParent.pgid != pgid && itsParent.sid == sid;
+          memberParent != null && memberParent.pgid != pgid && memberParent.sid == sid;
       if (each.pgid == pgid && !each.hasExited && hasParentInSession) {
         return false;
       }
@@ -334,7 +336,7 @@ public final class LinuxProcess {
     isReaped = true;
   }
 
-  ClockLoopBackoff clockLoops() {
-    return clockLoops;
+  ClockLoopBackoff clockLoopBackoff() {
+    return clockLoopBackoff;
   }
 }

@@ -14,12 +14,12 @@ public final class LinuxSnapshots {
   private LinuxSnapshots() {}
 
   /** Writes {@code core.PID} into {@code directory} for each process, and returns all stacks. */
-  public static NodeSnapshot take(LinuxWorld world, LinuxNode node, Path directory)
+  public static NodeSnapshot take(SimulatedKernel kernel, LinuxNode node, Path directory)
       throws IOException {
     List<NodeSnapshot.ThreadStack> stacks = new ArrayList<>();
     List<NodeSnapshot.Core> cores = new ArrayList<>();
     try {
-      world.onTracerThread(() -> {
+      kernel.onTracerThread(() -> {
         for (LinuxProcess process : node.processes()) {
           if (!process.hasExited()) {
             NodeSnapshot.Core core = writeCore(process, directory);

@@ -37,7 +37,7 @@ public final class LinuxThread implements Call {
           SystemCall.PPOLL);
 
   private static final int POLLS_BEFORE_BACKOFF = 8;
-  private static final int PROMPT_POLLS = 1;
+  private static final int MAX_PROMPT_SYSMON_CHECKS = 1;
   private static final long SHORT_SLACK_NANOS = Duration.ofMillis(1).toNanos();
   private static final long LONG_SLACK_NANOS = Duration.ofMillis(500).toNanos();
 
@@ -51,7 +51,7 @@ public final class LinuxThread implements Call {
     AFTER_CALL
   }
 
-  private final LinuxWorld world;
+  private final SimulatedKernel kernel;
   private final LinuxProcess process;
   private final int tid;
   public final Tracee tracee;
@@ -78,9 +78,9 @@ public final class LinuxThread implements Call {
   /** The child whose id the thread's clone, fork or vfork call has yet to return. */
   private @Nullable LinuxThread child;
 
-  private int signal;
+  private int pendingSignal;
   private boolean isSpinning;
-  private final PollingBackoff polling = new PollingBackoff();
+  private final PollingBackoff pollingBackoff = new PollingBackoff();
 
   /**
    * The number of polling sleeps since the thread blocked in a call other than nanosleep or futex.
@@ -90,12 +90,12 @@ public final class LinuxThread implements Call {
   private boolean isBackingOff;
 
   /** How often Go's sysmon thread has checked on this thread since its call blocked. */
-  private int polls;
+  private int sysmonChecks;
 
   private boolean hasExited;
 
-  LinuxThread(LinuxWorld world, LinuxProcess process, int tid, Tracee tracee) {
-    this.world = world;
+  LinuxThread(SimulatedKernel kernel, LinuxProcess process, int tid, Tracee tracee) {
+    this.kernel = kernel;
     this.process = process;
     this.tid = tid;
     this.tracee = tracee;
@@ -106,18 +106,19 @@ public final class LinuxThread implements Call {
     return tid;
   }
 
-  LinuxWorld world() {
-    return world;
+  SimulatedKernel kernel() {
+    return kernel;
   }
 
   /**
    * Returns the thread's stack, innermost frame first, without affecting the run. Call it on the
-   * {@linkplain LinuxWorld#onTracerThread tracer thread}, where every simulated thread is stopped.
-   * Only Go's frames have source lines; {@link dev.faultline.harness.simulation.sites.SourceLines}
-   * adds the others. A write through the {@link GoIoFastPath} is over before its thread stops.
+   * {@linkplain SimulatedKernel#onTracerThread tracer thread}, where every simulated thread is
+   * stopped. Only Go's frames have source lines; {@link
+   * dev.faultline.harness.simulation.sites.SourceLines} adds the others. A write through the {@link
+   * GoIoFastPath} is over before its thread stops.
    */
   public List<StackFrame> stack() {
-    return world.stacks().of(this);
+    return kernel.stacks().of(this);
   }
 
   /**
@@ -185,13 +186,13 @@ public final class LinuxThread implements Call {
    * signal interrupts the call.
    */
   void noteSignal(int signalNumber) {
-    signal = signalNumber;
+    pendingSignal = signalNumber;
   }
 
   /** Returns and clears the signal from {@link #noteSignal}, or returns 0. */
   int takeSignal() {
-    int taken = signal;
-    signal = 0;
+    int taken = pendingSignal;
+    pendingSignal = 0;
     return taken;
   }
 
@@ -206,7 +207,7 @@ public final class LinuxThread implements Call {
 
   /** Puts the thread on the run queue. */
   void makeReady() {
-    world.makeReady(this);
+    kernel.makeReady(this);
   }
 
   boolean isReady() {
@@ -246,17 +247,18 @@ public final class LinuxThread implements Call {
     return (int) tracee.get(ORIG_RAX);
   }
 
-  PollingBackoff polling() {
-    return polling;
+  PollingBackoff pollingBackoff() {
+    return pollingBackoff;
   }
 
   /** Returns how long the thread must sleep after its call has returned {@code result}, or 0. */
   long pollingDelay(long result) {
     boolean wasDelayed = isPolling();
-    long delayNanos = syscall == null ? 0 : polling.delayAfter(syscall, result, hasBlocked);
+    long delayNanos = syscall == null ? 0 : pollingBackoff.delayAfter(syscall, result, hasBlocked);
     if (syscall == SystemCall.CLOCK_GETTIME && process.isGo()) {
       delayNanos =
-          Math.max(delayNanos, process.clockLoops().delayAfterCall(world.scheduler().nowNanos()));
+          Math.max(
+              delayNanos, process.clockLoopBackoff().delayAfterCall(kernel.scheduler().nowNanos()));
     }
     if (delayNanos > 0 && !wasDelayed) { // A goroutine that polls has to be preempted.
       process.threads().forEach(LinuxThread::cutBackoffShort);
@@ -265,7 +267,8 @@ public final class LinuxThread implements Call {
   }
 
   private boolean isPolling() {
-    return polling.isDelaying() || process.clockLoops().isDelaying(world.scheduler().nowNanos());
+    return pollingBackoff.isDelaying()
+        || process.clockLoopBackoff().isDelaying(kernel.scheduler().nowNanos());
   }
 
   /** Marks the call as blocked. Returns true unless it was blocked already. */
@@ -292,7 +295,7 @@ public final class LinuxThread implements Call {
    * another call was injected in between.
    */
   boolean passThrough() {
-    hasDeferredCall = needsMonitor();
+    hasDeferredCall = needsWriteMonitor();
     hasDeferredExec = syscall == SystemCall.EXECVE || syscall == SystemCall.EXECVEAT;
     boolean isRepeated = stopPoint == StopPoint.AFTER_CALL;
     if (isRepeated) {
@@ -302,7 +305,7 @@ public final class LinuxThread implements Call {
     return isRepeated;
   }
 
-  private boolean needsMonitor() {
+  private boolean needsWriteMonitor() {
     if (process.node().view().confinement() == Confinement.LANDLOCK) {
       return !PathArgument.of(syscall()).isEmpty();
     }
@@ -341,11 +344,11 @@ public final class LinuxThread implements Call {
     }
     isInCall = false;
     hasBlocked = false;
-    signal = 0;
+    pendingSignal = 0;
     isTimedOut = false;
     isUninterruptible = false;
     isBackingOff = false;
-    polls = 0;
+    sysmonChecks = 0;
     savedState = null;
     partialResult = 0;
     if (deadline != null) {
@@ -361,7 +364,7 @@ public final class LinuxThread implements Call {
     return Objects.requireNonNull(syscall);
   }
 
-  boolean isKnown() {
+  boolean isKnownSyscall() {
     return syscall != null;
   }
 
@@ -406,9 +409,9 @@ public final class LinuxThread implements Call {
   }
 
   @Override
-  public void setDeadline(long worldNanos) {
+  public void setDeadline(long trueTimeNanos) {
     if (!hasBlocked && deadline == null) {
-      deadline = scheduleTimeout(worldNanos);
+      deadline = scheduleTimeout(trueTimeNanos);
     }
   }
 
@@ -418,12 +421,13 @@ public final class LinuxThread implements Call {
       deadline =
           process
               .clock()
-              .schedule(world.scheduler().forAnyThread(), CLOCK_REALTIME, timeNanos, this::timeOut);
+              .schedule(
+                  kernel.scheduler().forAnyThread(), CLOCK_REALTIME, timeNanos, this::timeOut);
     }
   }
 
-  private Scheduler.Timer scheduleTimeout(long worldNanos) {
-    return world.scheduler().forAnyThread().at(worldNanos, this::timeOut);
+  private Scheduler.Timer scheduleTimeout(long trueTimeNanos) {
+    return kernel.scheduler().forAnyThread().at(trueTimeNanos, this::timeOut);
   }
 
   private void timeOut() {
@@ -433,7 +437,7 @@ public final class LinuxThread implements Call {
 
   @Override
   public void setTimeout(long nanos) {
-    setDeadline(process.clock().deadlineAfter(nanos, world.scheduler().nowNanos()));
+    setDeadline(process.clock().deadlineAfter(nanos, kernel.scheduler().nowNanos()));
   }
 
   /**
@@ -468,14 +472,16 @@ public final class LinuxThread implements Call {
    * notices a blocked call at its second check. Each invocation counts as a check.
    */
   private boolean needsSysmon() {
-    return isSpinning || isPolling() || (isBlocked() && !isIdleWait() && polls++ < PROMPT_POLLS);
+    return isSpinning
+        || isPolling()
+        || (isBlocked() && !isIdleWait() && sysmonChecks++ < MAX_PROMPT_SYSMON_CHECKS);
   }
 
   /** Ends an extended sleep within a millisecond, because a sibling has blocked or is spinning. */
   void cutBackoffShort() {
     if (isBackingOff && isBlocked() && deadline != null) {
       deadline.cancel();
-      deadline = scheduleTimeout(world.scheduler().nowNanos() + SHORT_SLACK_NANOS);
+      deadline = scheduleTimeout(kernel.scheduler().nowNanos() + SHORT_SLACK_NANOS);
     }
   }
 
@@ -494,7 +500,7 @@ public final class LinuxThread implements Call {
   @Override
   public void wake() {
     if (isBlocked()) {
-      world.makeReady(this);
+      kernel.makeReady(this);
     }
   }
 
@@ -534,7 +540,7 @@ public final class LinuxThread implements Call {
 
   @Override
   public void raise(int signalNumber) {
-    world.lifecycle().signals().send(this, SignalInfo.toThread(signalNumber, /* sender= */ 0));
+    kernel.lifecycle().signals().send(this, SignalInfo.toThread(signalNumber, /* sender= */ 0));
   }
 
   @Override
@@ -543,18 +549,18 @@ public final class LinuxThread implements Call {
   }
 
   @Override
-  public long inject(SystemCall other, long... arguments) {
+  public long inject(SystemCall injectedCall, long... arguments) {
     boolean isEmulated =
         process.node().view().confinement() == Confinement.LANDLOCK
-            && !PathArgument.of(other).isEmpty();
+            && !PathArgument.of(injectedCall).isEmpty();
     return isEmulated
-        ? MountEmulation.call(this, other, arguments)
-        : injectDirectly(other, arguments);
+        ? MountEmulation.call(this, injectedCall, arguments)
+        : injectDirectly(injectedCall, arguments);
   }
 
   /** Like {@link #inject}, but without {@link MountEmulation}. */
-  long injectDirectly(SystemCall other, long... arguments) {
-    long result = tracee.inject(stopPoint == StopPoint.BEFORE_CALL, other, arguments);
+  long injectDirectly(SystemCall injectedCall, long... arguments) {
+    long result = tracee.inject(stopPoint == StopPoint.BEFORE_CALL, injectedCall, arguments);
     stopPoint = StopPoint.AFTER_CALL;
     return result;
   }
@@ -565,7 +571,7 @@ public final class LinuxThread implements Call {
       throw new IllegalArgumentException(
           length + " bytes exceed the scratch memory for system calls");
     }
-    return SharedPage.DATA + SharedPage.SCRATCH;
+    return SharedPage.DATA_ADDRESS + SharedPage.SCRATCH_OFFSET;
   }
 
   @Override

@@ -49,7 +49,7 @@ public final class MappingMonitor {
   /** Observes an {@link SystemCall#MMAP} with MAP_SHARED. See mmap(2). */
   public static void mmap(Call call) throws IOException {
     LinuxDisk disk = call.process().node().disk();
-    Path file = FdInfo.link(call, call.argument(4));
+    Path file = FdInfo.procLink(call, call.argument(4));
     if ((call.argument(3) & MAP_ANONYMOUS) == 0 && disk.hasFile(file)) {
       disk.noteMapping();
       if ((call.argument(2) & PROT_WRITE) != 0) {
@@ -61,7 +61,7 @@ public final class MappingMonitor {
   /** Observes an mprotect(2) with PROT_WRITE. */
   private static void mprotect(Call call) throws IOException {
     for (SharedMapping mapping : mappings(call, call.argument(0), call.argument(1))) {
-      becomeWritable(call, mapping, mapping.length());
+      reportWritable(call, mapping, mapping.length());
     }
   }
 
@@ -69,12 +69,12 @@ public final class MappingMonitor {
   private static void mremap(Call call) throws IOException {
     for (SharedMapping mapping : mappings(call, call.argument(0), 1)) {
       if (mapping.isWritable()) {
-        becomeWritable(call, mapping, call.argument(2));
+        reportWritable(call, mapping, call.argument(2));
       }
     }
   }
 
-  private static void becomeWritable(Call call, SharedMapping mapping, long length)
+  private static void reportWritable(Call call, SharedMapping mapping, long length)
       throws IOException {
     if (Files.isRegularFile(mapping.file(), NOFOLLOW_LINKS)) {
       call.process().node().disk().model().beforeMap(mapping.file(), mapping.position(), length);

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class MountEmulation {
 
   /** The calls that change metadata, which Landlock does not restrict. See landlock(7), CAVEATS. */
-  private static final Set<SystemCall> METADATA =
+  private static final Set<SystemCall> METADATA_CALLS =
       EnumSet.of(
           CHMOD,
           FCHMOD,
@@ -63,14 +63,14 @@ final class MountEmulation {
   private MountEmulation() {}
 
   /** Has the kernel make a call that names files. Returns its result or a negated errno. */
-  static long call(LinuxThread thread, SystemCall call, long[] given) {
-    long[] arguments = Arrays.copyOf(given, 6);
+  static long call(LinuxThread thread, SystemCall call, long[] originalArguments) {
+    long[] arguments = Arrays.copyOf(originalArguments, 6);
     try {
       Set<@Nullable Path> roots = redirect(thread, call, arguments);
       if (roots.size() > 1) {
         return -Errno.EXDEV; // A rename or a link between two mounts.
       }
-      long error = METADATA.contains(call) ? checkWritable(thread, call, arguments) : 0;
+      long error = METADATA_CALLS.contains(call) ? checkWritable(thread, call, arguments) : 0;
       long result = error < 0 ? error : thread.injectDirectly(call, arguments);
       boolean isDeniedByLandlock =
           result == -Errno.EACCES && PathArgument.mayWrite(call) && roots.contains(null);
@@ -90,10 +90,10 @@ final class MountEmulation {
   static long redirectExec(LinuxThread thread) throws BadAddressException {
     long[] arguments = thread.arguments();
     int index = PathArgument.of(thread.syscall()).getFirst().pathIndex();
-    long given = arguments[index];
+    long originalPathAddress = arguments[index];
     redirect(thread, thread.syscall(), arguments);
-    if (arguments[index] != given) {
-      Path file = Path.of(new PathArgument(PathArgument.NONE, index).text(thread, arguments));
+    if (arguments[index] != originalPathAddress) {
+      Path file = Path.of(new PathArgument(PathArgument.NONE, index).readPath(thread, arguments));
       if (!Files.isExecutable(file)) {
         return Files.exists(file) ? -Errno.EACCES : -Errno.ENOENT;
       }
@@ -111,21 +111,21 @@ final class MountEmulation {
     // Other users of this scratch memory start at its beginning and take at most 16 KiB.
     long address = thread.scratch(SharedPage.SCRATCH_BYTES) + SharedPage.SCRATCH_BYTES;
     for (PathArgument argument : PathArgument.of(call)) {
-      String text = argument.text(thread, arguments);
-      Lookup found =
+      String text = argument.readPath(thread, arguments);
+      Lookup lookup =
           text.isEmpty()
               ? null
               : PathArgument.resolve(
                   thread,
                   argument.dirfd(arguments),
                   text,
-                  argument.follows(thread, call, arguments));
-      if (found == null) {
+                  argument.followsSymlink(thread, call, arguments));
+      if (lookup == null) {
         continue;
       }
-      roots.add(view.writableRoot(found.path()));
-      if (found.crossesPrivate()) {
-        String host = view.onHost(found.path()) + (text.endsWith("/") ? "/\0" : "\0");
+      roots.add(view.writableRoot(lookup.path()));
+      if (lookup.crossesPrivate()) {
+        String host = view.onHost(lookup.path()) + (text.endsWith("/") ? "/\0" : "\0");
         byte[] bytes = host.getBytes(StandardCharsets.UTF_8);
         address -= PATH_MAX;
         // A path that is too long loses its terminator, and the kernel returns ENAMETOOLONG.
@@ -144,17 +144,20 @@ final class MountEmulation {
       throws BadAddressException {
     PathArgument argument = PathArgument.of(call).getFirst();
     int dirfd = argument.dirfd(arguments);
-    if (argument.text(thread, arguments).isEmpty()) {
+    if (argument.readPath(thread, arguments).isEmpty()) {
       Path link =
-          dirfd == AT_FDCWD ? FdInfo.procPath(thread.process(), "cwd") : FdInfo.link(thread, dirfd);
+          dirfd == AT_FDCWD
+              ? FdInfo.procPath(thread.process(), "cwd")
+              : FdInfo.procLink(thread, dirfd);
       return checkLink(thread, link);
     }
-    int flags = O_PATH | O_CLOEXEC | (argument.follows(thread, call, arguments) ? 0 : O_NOFOLLOW);
+    int flags =
+        O_PATH | O_CLOEXEC | (argument.followsSymlink(thread, call, arguments) ? 0 : O_NOFOLLOW);
     long fd = thread.injectDirectly(OPENAT, dirfd, arguments[argument.pathIndex()], flags, 0);
     if (fd < 0) {
       return fd;
     }
-    long result = checkLink(thread, FdInfo.link(thread, fd));
+    long result = checkLink(thread, FdInfo.procLink(thread, fd));
     thread.injectDirectly(CLOSE, fd);
     return result;
   }

@@ -44,12 +44,12 @@ public final class OpenDescriptor extends OpenFile {
   }
 
   /** The saved state of a blocked call: its file and the bytes transferred so far. */
-  private static final class Pending {
+  private static final class BlockedTransfer {
 
     final OpenDescriptor file;
     long transferred;
 
-    Pending(OpenDescriptor file) {
+    BlockedTransfer(OpenDescriptor file) {
       this.file = file;
     }
   }
@@ -59,7 +59,7 @@ public final class OpenDescriptor extends OpenFile {
    * keeps its original file, even if the descriptor has since been closed or reused.
    */
   public static @Nullable OpenDescriptor of(Call call) {
-    return call.savedState() instanceof Pending pending
+    return call.savedState() instanceof BlockedTransfer pending
         ? pending.file
         : find(call, (int) call.argument(0));
   }
@@ -98,7 +98,7 @@ public final class OpenDescriptor extends OpenFile {
 
   /** Returns the bytes that the call transferred before it last blocked. */
   public static long transferred(Call call) {
-    return call.savedState() instanceof Pending pending ? pending.transferred : 0;
+    return call.savedState() instanceof BlockedTransfer pending ? pending.transferred : 0;
   }
 
   /** Saves the call's progress, which becomes its result if a signal interrupts it. */
@@ -109,11 +109,11 @@ public final class OpenDescriptor extends OpenFile {
     }
   }
 
-  private Pending pending(Call call) {
-    if (call.savedState() instanceof Pending present) {
+  private BlockedTransfer pending(Call call) {
+    if (call.savedState() instanceof BlockedTransfer present) {
       return present;
     }
-    Pending created = new Pending(this);
+    BlockedTransfer created = new BlockedTransfer(this);
     call.saveState(created);
     return created;
   }
@@ -142,7 +142,7 @@ public final class OpenDescriptor extends OpenFile {
   }
 
   /** Like {@link #await}, until this file is readable or {@code other} is writable. */
-  public long awaitEither(Call call, Descriptor other) {
+  public long awaitReadableOrWritable(Call call, Descriptor other) {
     Descriptor.Watcher watcher = waker(call, POLLOUT);
     other.watch(watcher);
     call.onCompletion(() -> other.unwatch(watcher));
@@ -150,7 +150,7 @@ public final class OpenDescriptor extends OpenFile {
   }
 
   /** Like {@link #await}, until {@code other} reports free buffer space with POLLOUT. */
-  public long awaitOther(Call call, Descriptor other) {
+  public long awaitWritable(Call call, Descriptor other) {
     if (!call.isRetry()) {
       Descriptor.Watcher watcher = waker(call, POLLOUT);
       other.watch(watcher);

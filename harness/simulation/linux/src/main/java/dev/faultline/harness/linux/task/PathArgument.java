@@ -40,7 +40,7 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
   static final int NONE = -1;
 
   /** The calls that only read. Whether an open(2) writes depends on its flags. */
-  private static final Set<SystemCall> READS =
+  private static final Set<SystemCall> READ_ONLY_CALLS =
       EnumSet.of(
           STAT,
           LSTAT,
@@ -65,7 +65,7 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
     Map<SystemCall, List<PathArgument>> table = new EnumMap<>(SystemCall.class);
     PathArgument first = new PathArgument(NONE, 0);
     PathArgument second = new PathArgument(NONE, 1);
-    PathArgument at = new PathArgument(0, 1);
+    PathArgument dirfdAndPath = new PathArgument(0, 1);
     EnumSet.of(
             OPEN,
             CREAT,
@@ -111,12 +111,12 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
             FCHOWNAT,
             FUTIMESAT,
             UTIMENSAT)
-        .forEach(call -> table.put(call, List.of(at)));
+        .forEach(call -> table.put(call, List.of(dirfdAndPath)));
     EnumSet.of(FCHMOD, FCHOWN, FSETXATTR, FREMOVEXATTR)
         .forEach(call -> table.put(call, List.of(new PathArgument(0, NONE))));
     EnumSet.of(RENAME, LINK).forEach(call -> table.put(call, List.of(first, second)));
     EnumSet.of(RENAMEAT, RENAMEAT2, LINKAT)
-        .forEach(call -> table.put(call, List.of(at, new PathArgument(2, 3))));
+        .forEach(call -> table.put(call, List.of(dirfdAndPath, new PathArgument(2, 3))));
     table.put(SYMLINK, List.of(second));
     table.put(SYMLINKAT, List.of(new PathArgument(1, 2)));
     return table;
@@ -129,7 +129,7 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
 
   /** Returns whether a call names a file and, for some arguments, changes it. */
   static boolean mayWrite(SystemCall call) {
-    return TABLE.containsKey(call) && !READS.contains(call);
+    return TABLE.containsKey(call) && !READ_ONLY_CALLS.contains(call);
   }
 
   /** Returns whether the call that a thread is stopped at would change a file that it names. */
@@ -151,7 +151,8 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
   }
 
   /** Returns whether a call follows a symbolic link in the last component. See symlink(7). */
-  boolean follows(Call thread, SystemCall call, long[] arguments) throws BadAddressException {
+  boolean followsSymlink(Call thread, SystemCall call, long[] arguments)
+      throws BadAddressException {
     return switch (call) {
       case OPEN, OPENAT, OPENAT2 -> {
         long flags = openFlags(thread, call, arguments);
@@ -175,7 +176,7 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
   }
 
   /** Returns the path as the program wrote it. It is empty if the descriptor is the file. */
-  String text(Call thread, long[] arguments) throws BadAddressException {
+  String readPath(Call thread, long[] arguments) throws BadAddressException {
     return pathIndex == NONE || arguments[pathIndex] == 0
         ? ""
         : new String(thread.readString(arguments[pathIndex]).getBytes(ISO_8859_1), UTF_8);
@@ -189,7 +190,10 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
   public FileSystemView.@Nullable Lookup resolve(Call thread, SystemCall call, long[] arguments)
       throws BadAddressException {
     return resolve(
-        thread, dirfd(arguments), text(thread, arguments), follows(thread, call, arguments));
+        thread,
+        dirfd(arguments),
+        readPath(thread, arguments),
+        followsSymlink(thread, call, arguments));
   }
 
   /** Like the other method, for a path that is relative to {@code dirfd} unless it is absolute. */
@@ -200,7 +204,7 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
       Path path = Path.of(text);
       if (!path.isAbsolute()) {
         Path link =
-            dirfd == AT_FDCWD ? FdInfo.procPath(process, "cwd") : FdInfo.link(thread, dirfd);
+            dirfd == AT_FDCWD ? FdInfo.procPath(process, "cwd") : FdInfo.procLink(thread, dirfd);
         path = Files.readSymbolicLink(link).resolve(path);
       }
       return path.isAbsolute()

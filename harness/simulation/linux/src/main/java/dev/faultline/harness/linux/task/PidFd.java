@@ -42,7 +42,7 @@ public final class PidFd extends Descriptor {
   }
 
   @Override
-  protected void closing() {
+  protected void onClose() {
     process.pidFds().remove(this);
   }
 }

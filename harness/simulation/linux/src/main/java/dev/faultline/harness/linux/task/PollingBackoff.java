@@ -31,7 +31,7 @@ import java.util.Set;
 final class PollingBackoff {
 
   /** How many polls in a row are not delayed. Runtimes spin briefly before they block. */
-  private static final int FREE_POLLS = 1_000;
+  private static final int MAX_UNDELAYED_POLLS = 1_000;
 
   private static final long FIRST_DELAY_NANOS = 1_000;
 
@@ -42,7 +42,7 @@ final class PollingBackoff {
   private static final int GROWTH_DIVISOR = 16;
 
   /** The calls that have found nothing to do if they return 0 without having blocked. */
-  private static final Set<SystemCall> POLLS =
+  private static final Set<SystemCall> POLLING_CALLS =
       EnumSet.of(
           POLL,
           PPOLL,
@@ -60,7 +60,7 @@ final class PollingBackoff {
   /**
    * The calls that only read the process's state, and so neither count as a poll nor end a series.
    */
-  private static final Set<SystemCall> NEUTRAL =
+  private static final Set<SystemCall> IGNORED_CALLS =
       EnumSet.of(GETPID, GETPPID, GETTID, GETRUSAGE, TIMES, TIME, GETTIMEOFDAY);
 
   /**
@@ -75,7 +75,7 @@ final class PollingBackoff {
    * How many preemptions in a row only cost {@link #PREEMPTION_NANOS}. A spin lock is soon
    * released.
    */
-  private static final int FREE_PREEMPTIONS = 16;
+  private static final int MAX_UNDELAYED_PREEMPTIONS = 16;
 
   /** The virtual time charged to a thread that was preempted in a busy loop. */
   static final long PREEMPTION_NANOS = Duration.ofMillis(1).toNanos();
@@ -96,9 +96,9 @@ final class PollingBackoff {
     boolean isPoll =
         result == -Errno.EAGAIN
             || result == SyscallHandler.YIELD
-            || (result == 0 && POLLS.contains(call));
+            || (result == 0 && POLLING_CALLS.contains(call));
     if (hasBlocked || !isPoll) {
-      if (polls > 0 && !NEUTRAL.contains(call)) {
+      if (polls > 0 && !IGNORED_CALLS.contains(call)) {
         polls = 0;
         delayNanos = 0;
       }
@@ -116,7 +116,7 @@ final class PollingBackoff {
    * Returns how long the thread must sleep after {@link BusyLoopWatchdog} has preempted it, or 0.
    */
   long delayAfterPreemption() {
-    if (++preemptions > FREE_PREEMPTIONS) {
+    if (++preemptions > MAX_UNDELAYED_PREEMPTIONS) {
       spinDelayNanos = Math.clamp(2 * spinDelayNanos, PREEMPTION_NANOS, MAX_SPIN_DELAY_NANOS);
     }
     return spinDelayNanos;
@@ -128,7 +128,7 @@ final class PollingBackoff {
   }
 
   private long countPoll() {
-    if (polls < FREE_POLLS) {
+    if (polls < MAX_UNDELAYED_POLLS) {
       polls++;
       return 0;
     }

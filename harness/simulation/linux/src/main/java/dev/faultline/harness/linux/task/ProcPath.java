@@ -23,11 +23,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param process the process, or null if the node has no such process or thread
  * @param thread the thread if the path is in {@code task/TID}, otherwise null
- * @param rest what follows the ids: empty, or a path that starts with a slash
- * @param hasIds whether the program wrote a virtual id, so that the kernel needs {@link #onHost}
+ * @param subpath what follows the ids: empty, or a path that starts with a slash
+ * @param hasVirtualIds whether the program wrote a virtual id, so that the kernel needs {@link
+ *     #hostPath}
  */
 public record ProcPath(
-    @Nullable LinuxProcess process, @Nullable LinuxThread thread, String rest, boolean hasIds) {
+    @Nullable LinuxProcess process,
+    @Nullable LinuxThread thread,
+    String subpath,
+    boolean hasVirtualIds) {
 
   /** The calls that stop only so that {@link #intercept} can translate their path. */
   static final Set<SystemCall> UNSCHEDULED =
@@ -68,7 +72,7 @@ public record ProcPath(
   public static String directory(Call call, int fd) {
     String path;
     try {
-      path = Files.readSymbolicLink(FdInfo.link(call, fd)).toString();
+      path = Files.readSymbolicLink(FdInfo.procLink(call, fd)).toString();
     } catch (IOException _) {
       return ""; // The kernel reports the invalid descriptor.
     }
@@ -91,18 +95,20 @@ public record ProcPath(
   }
 
   /** Returns the absolute path with the host's ids. Processes outside the node do not exist. */
-  public String onHost() {
+  public String hostPath() {
     return process == null
         ? "/proc/none"
         : "/proc/"
             + process.hostPid()
             + (thread == null ? "" : "/task/" + thread.tracee.tid())
-            + rest;
+            + subpath;
   }
 
-  /** Copies {@link #onHost} to {@code address} in the calling program, and returns that address. */
+  /**
+   * Copies {@link #hostPath} to {@code address} in the calling program, and returns that address.
+   */
   public long copyTo(Call call, long address) throws BadAddressException {
-    call.write(address, (onHost() + '\0').getBytes(StandardCharsets.ISO_8859_1));
+    call.write(address, (hostPath() + '\0').getBytes(StandardCharsets.ISO_8859_1));
     return address;
   }
 
@@ -123,10 +129,10 @@ public record ProcPath(
         return false;
       }
       boolean isReadlink = thread.syscall() == READLINK || thread.syscall() == READLINKAT;
-      if (path.hasIds) {
+      if (path.hasVirtualIds) {
         arguments[index] = path.copyTo(thread, thread.scratch(PATH_MAX));
         thread.complete(thread.inject(thread.syscall(), arguments));
-      } else if (isReadlink && path.rest.isEmpty() && (int) arguments[index + 2] > 0) {
+      } else if (isReadlink && path.subpath.isEmpty() && (int) arguments[index + 2] > 0) {
         String target =
             thread.process().pid() + (path.thread == null ? "" : "/task/" + thread.tid());
         int length = Math.min(target.length(), (int) arguments[index + 2]);

@@ -29,19 +29,19 @@ import java.util.List;
  */
 public final class ProcessLifecycle {
 
-  private final LinuxWorld world;
+  private final SimulatedKernel kernel;
 
-  private final CLibrary library = new CLibrary();
-  private final ProgramLauncher launcher = new ProgramLauncher(library);
+  private final CLibrary libc = new CLibrary();
+  private final ProgramLauncher launcher = new ProgramLauncher(libc);
   private final Signals signals;
   private final ExecSetup execSetup;
   private final HardwareRandom hardwareRandom = new HardwareRandom();
-  private final SpinDetector spins = new SpinDetector();
+  private final SpinDetector spinDetector = new SpinDetector();
   private final SharedPage page;
 
-  ProcessLifecycle(LinuxWorld world, SharedPage page) {
-    this.world = world;
-    this.signals = new Signals(world, library);
+  ProcessLifecycle(SimulatedKernel kernel, SharedPage page) {
+    this.kernel = kernel;
+    this.signals = new Signals(kernel, libc);
     this.page = page;
     this.execSetup = new ExecSetup(page);
   }
@@ -51,12 +51,12 @@ public final class ProcessLifecycle {
    * them runs at a time, and a context switch on one CPU is cheaper than a wakeup across two.
    */
   void pinToCurrentCpu() {
-    MemorySegment buffer = library.arena().allocate(Long.BYTES);
-    library.call(SystemCall.GETCPU, buffer.address(), 0, 0);
+    MemorySegment buffer = libc.arena().allocate(Long.BYTES);
+    libc.call(SystemCall.GETCPU, buffer.address(), 0, 0);
     int cpu = buffer.get(JAVA_INT, 0);
     if (cpu < Long.SIZE) {
       buffer.set(JAVA_LONG, 0, 1L << cpu);
-      library.call(SystemCall.SCHED_SETAFFINITY, 0, Long.BYTES, buffer.address());
+      libc.call(SystemCall.SCHED_SETAFFINITY, 0, Long.BYTES, buffer.address());
     }
   }
 
@@ -64,21 +64,25 @@ public final class ProcessLifecycle {
     return signals;
   }
 
-  /** Starts the main process of {@code node} in directory {@code folder}, and makes it runnable. */
-  public void start(LinuxNode node, List<String> command, List<String> environment, Path folder)
+  /**
+   * Starts the main process of {@code node} in directory {@code workingDirectory}, and makes it
+   * runnable.
+   */
+  public void start(
+      LinuxNode node, List<String> command, List<String> environment, Path workingDirectory)
       throws IOException {
     Tracee tracee =
         launcher.start(command, environment, node.log(), node.view(), List.of(page.file()));
-    LinuxThread first = add(LinuxProcess.createMain(node), tracee);
-    execSetup.prepare(first, folder);
+    LinuxThread first = addThread(LinuxProcess.createMain(node), tracee);
+    execSetup.prepare(first, workingDirectory);
     hardwareRandom.onExec(first);
-    world.makeReady(first);
+    kernel.makeReady(first);
   }
 
-  private LinuxThread add(LinuxProcess process, Tracee tracee) {
+  private LinuxThread addThread(LinuxProcess process, Tracee tracee) {
     boolean isFirst = process.threads().isEmpty();
     LinuxThread thread =
-        new LinuxThread(world, process, isFirst ? process.pid() : process.node().newPid(), tracee);
+        new LinuxThread(kernel, process, isFirst ? process.pid() : process.node().newPid(), tracee);
     process.threads().add(thread);
     if (isFirst) {
       process.setLeader(tracee);
@@ -99,46 +103,47 @@ public final class ProcessLifecycle {
       thread.beginCall();
       node.writeMonitor().run(thread);
     }
-    world.events().finishDeferred(thread);
+    kernel.events().finishDeferred(thread);
     int signal = 0;
     while (true) {
       int stop = thread.takeDeferredExec() ? exec(thread) : resume(thread, signal);
       signal = 0;
 
-      if (world.absorbsStop(thread, stop)) {
+      if (kernel.handleTracerStop(thread, stop)) {
         continue;
       }
       if (stop == Tracee.SECCOMP_STOP) {
         thread.beginCall();
-        if (thread.isKnown() && SeccompFilter.UNSUPPORTED.contains(thread.syscall())) {
+        if (thread.isKnownSyscall() && SeccompFilter.UNSUPPORTED.contains(thread.syscall())) {
           thread.complete(SyscallTable.refuse(thread));
           continue;
         }
-        if (thread.isKnown() && hardwareRandom.intercept(thread)) {
+        if (thread.isKnownSyscall() && hardwareRandom.intercept(thread)) {
           continue;
         }
-        if (thread.isKnown() && MappingMonitor.observeUnscheduled(thread)) {
+        if (thread.isKnownSyscall() && MappingMonitor.observeUnscheduled(thread)) {
           thread.endCall();
           continue;
         }
-        if (thread.isKnown() && SeccompFilter.isUnscheduled(thread.syscall(), node)) {
-          var _ = SiteMonitor.report(thread); // With failpoints, such calls are scheduled instead.
+        if (thread.isKnownSyscall() && SeccompFilter.isUnscheduled(thread.syscall(), node)) {
+          var _ =
+              CallSiteMonitor.report(thread); // With failpoints, such calls are scheduled instead.
           if (!ProcPath.intercept(thread)) {
-            world.events().unscheduled(thread, node.writeMonitor()::run);
+            kernel.events().runUnscheduled(thread, node.writeMonitor()::run);
           }
           continue;
         }
       }
-      if (stop == Tracee.SECCOMP_STOP && world.watchdog().endAtCall(thread)) {
+      if (stop == Tracee.SECCOMP_STOP && kernel.watchdog().endAtCall(thread)) {
         thread.restartCall();
         continue;
       }
       if (HardwareRandom.emulate(thread, stop)) {
         continue;
       }
-      world.applyFastPathEffects(thread);
+      kernel.applyFastPathEffects(thread);
       if (stop != Tracee.SECCOMP_STOP) {
-        world.disableFastPath(thread);
+        kernel.disableFastPath(thread);
       }
       switch (stop) {
         case Tracee.SECCOMP_STOP -> {
@@ -161,21 +166,21 @@ public final class ProcessLifecycle {
           }
           if (stop == SpinDetector.SPINNING) {
             thread.markSpinning();
-            world.watchdog().onPreemption();
-            world.scheduler().pass(PollingBackoff.PREEMPTION_NANOS);
-            world.makeReadyAfter(thread.polling().delayAfterPreemption(), thread);
+            kernel.watchdog().onPreemption();
+            kernel.scheduler().advance(PollingBackoff.PREEMPTION_NANOS);
+            kernel.makeReadyAfter(thread.pollingBackoff().delayAfterPreemption(), thread);
             return false;
           }
           if (node.tsc().emulate(thread, stop)) {
-            long delayNanos = thread.polling().delayAfterRdtsc();
+            long delayNanos = thread.pollingBackoff().delayAfterRdtsc();
             if (delayNanos > 0) {
-              world.makeReadyAfter(delayNanos, thread);
+              kernel.makeReadyAfter(delayNanos, thread);
               return false;
             }
           } else if (stop <= SIGRTMAX) { // Higher values are ptrace events, such as a group-stop.
             signal = signals.onDeliveryStop(thread, stop);
             if (thread.process().groupStop().isStopped()) {
-              world.makeReady(thread);
+              kernel.makeReady(thread);
               return false;
             }
           }
@@ -193,7 +198,7 @@ public final class ProcessLifecycle {
     LinuxNode node = thread.process().node();
     int stop =
         thread.isSpinning() && !node.hasBusyLoops() && signal == 0
-            ? examine(tracee, new Interruption(BusyLoopWatchdog.MAX_STEPS, false))
+            ? checkForSpin(tracee, new Interruption(BusyLoopWatchdog.MAX_STEPS, false))
             : SpinDetector.UNPROVEN;
     while (true) {
       if (stop == SpinDetector.UNPROVEN) {
@@ -202,35 +207,35 @@ public final class ProcessLifecycle {
       }
       if (stop == SpinDetector.BUSY) {
         tracee.readRegisters();
-        node.reportBusyLoop(tracee.get(RIP), spins.recognizes(tracee.get(RIP)));
+        node.reportBusyLoop(tracee.get(RIP), spinDetector.isKnownBusyLoop(tracee.get(RIP)));
         return SpinDetector.SPINNING;
       }
-      Interruption reason = stop == SIGSTOP ? world.watchdog().takeInterruption(thread) : null;
+      Interruption reason = stop == SIGSTOP ? kernel.watchdog().takeInterruption(thread) : null;
       if (reason == null) {
         return stop;
       }
-      stop = examine(tracee, reason);
+      stop = checkForSpin(tracee, reason);
     }
   }
 
-  private int examine(Tracee tracee, Interruption reason) {
-    return world
+  private int checkForSpin(Tracee tracee, Interruption reason) {
+    return kernel
         .watchdog()
         .withoutInterruption(
-            () -> spins.examine(tracee, reason.maxSteps(), reason.isBudgetExhausted()));
+            () -> spinDetector.examine(tracee, reason.maxSteps(), reason.isBudgetExhausted()));
   }
 
   /** Runs an execve(2), which releases the process's robust futexes, and returns the next stop. */
   private int exec(LinuxThread thread) {
-    List<RobustList.Held> held = RobustList.handToKernel(thread.process());
+    List<RobustList.HeldFutex> held = RobustList.handToKernel(thread.process());
     int stop = resumeIntoExec(thread, held.isEmpty() ? Tracee.Until.SECCOMP : Tracee.Until.SYSCALL);
     if (stop == Tracee.SYSCALL_STOP) { // The call has failed.
-      held.forEach(RobustList.Held::restore);
+      held.forEach(RobustList.HeldFutex::restore);
       return thread.tracee.resume(Tracee.Until.SECCOMP, 0);
     }
     if (stop == Tracee.EXEC_STOP && !held.isEmpty()) {
       thread.process().threads().forEach(LinuxThread::endCall); // They must not get the wakes.
-      held.forEach(each -> each.wake(world.futexes()));
+      held.forEach(each -> each.wake(kernel.futexes()));
     }
     return stop;
   }
@@ -276,12 +281,12 @@ public final class ProcessLifecycle {
   /** Registers a new thread or process. Returns false if the parent is suspended by vfork(2). */
   private boolean onClone(LinuxThread parent) {
     try {
-      Tracee tracee = new Tracee(library, (int) parent.tracee.eventMessage());
+      Tracee tracee = new Tracee(libc, (int) parent.tracee.eventMessage());
       tracee.await();
       CloneArgs args = CloneArgs.of(parent);
       LinuxProcess process = parent.process();
       LinuxThread child =
-          add(
+          addThread(
               args.isThread() ? process : process.child(args.sharesFdTable(), args.sharesMemory()),
               tracee);
       if (args.clearsChildTid()) {
@@ -297,7 +302,7 @@ public final class ProcessLifecycle {
         replacePidfd(parent, child.process(), args.pidfdAddress());
       }
       parent.awaitChild(child);
-      world.makeReady(child);
+      kernel.makeReady(child);
       if (args.isVfork()) {
         return false;
       }
@@ -339,7 +344,7 @@ public final class ProcessLifecycle {
       for (LinuxThread each : parent.threads()) {
         if (each.awaits(child)) {
           finishClone(each);
-          world.makeReady(each);
+          kernel.makeReady(each);
         }
       }
     }
@@ -349,7 +354,7 @@ public final class ProcessLifecycle {
     LinuxProcess process = thread.process();
     for (LinuxThread each : List.copyOf(process.threads())) {
       if (!each.equals(thread)) {
-        forget(each);
+        removeThread(each);
       }
     }
     thread.tracee.setId(process.hostPid());
@@ -372,16 +377,16 @@ public final class ProcessLifecycle {
       terminate(process, status);
       return;
     }
-    RobustList.release(thread, world.futexes());
+    RobustList.release(thread, kernel.futexes());
     if (thread.tracee.tid() == process.hostPid()) {
       thread.tracee.resumeWithoutWaiting();
       awaitZombieLeader(thread.tracee.tid());
     } else {
       thread.tracee.runToExit();
     }
-    forget(thread);
+    removeThread(thread);
     if (thread.clearChildTid() != 0) { // The kernel's own futex wake misses the emulated waiters.
-      world.futexes().wakeAll(thread, thread.clearChildTid());
+      kernel.futexes().wakeAll(thread, thread.clearChildTid());
     }
   }
 
@@ -402,12 +407,12 @@ public final class ProcessLifecycle {
 
   private void releaseRobustFutexes(LinuxProcess dying) {
     dying.threads().forEach(LinuxThread::endCall); // A wake must not go to a thread that dies too.
-    dying.threads().forEach(thread -> RobustList.release(thread, world.futexes()));
+    dying.threads().forEach(thread -> RobustList.release(thread, kernel.futexes()));
   }
 
-  private void forget(LinuxThread thread) {
+  private void removeThread(LinuxThread thread) {
     thread.process().threads().remove(thread);
-    world.forget(thread);
+    kernel.removeThread(thread);
   }
 
   /**
@@ -416,7 +421,7 @@ public final class ProcessLifecycle {
    */
   private void terminate(LinuxProcess process, int status) {
     for (LinuxThread each : List.copyOf(process.threads())) {
-      forget(each);
+      removeThread(each);
       if (each.tracee.tid() != process.hostPid()) {
         each.tracee.runToExit();
       }
@@ -435,7 +440,7 @@ public final class ProcessLifecycle {
     }
     if (node.isMainProcess(process)) {
       killAll(node);
-      node.exited(status);
+      node.notifyExit(status);
     }
   }
 
@@ -444,7 +449,7 @@ public final class ProcessLifecycle {
     if (!process.hasExited()) {
       HardwareRandom.reportUnpatched(process);
       releaseRobustFutexes(process);
-      library.call(SystemCall.KILL, process.hostPid(), SIGKILL, 0);
+      libc.call(SystemCall.KILL, process.hostPid(), SIGKILL, 0);
       terminate(process, SIGKILL);
     }
   }

@@ -49,10 +49,10 @@ public final class ProgramLauncher {
           + "; umask 022; exec >>\"$1\" 2>&1; shift; unset PWD OLDPWD SHLVL;"
           + " kill -s USR1 $$ && exec \"$@\" </dev/null";
 
-  private final CLibrary library;
+  private final CLibrary libc;
 
-  public ProgramLauncher(CLibrary library) {
-    this.library = library;
+  public ProgramLauncher(CLibrary libc) {
+    this.libc = libc;
   }
 
   /**
@@ -69,45 +69,47 @@ public final class ProgramLauncher {
       FileSystemView view,
       List<Path> writableFiles)
       throws IOException {
-    long persona = library.call(SystemCall.PERSONALITY, ADDR_NO_RANDOMIZE, 0, 0);
+    long persona = libc.call(SystemCall.PERSONALITY, ADDR_NO_RANDOMIZE, 0, 0);
     if (persona < 0) {
       throw new TracingException(
           "cannot disable address space randomization: personality failed with errno " + -persona);
     }
-    MemorySegment pipe = library.arena().allocate(2L * Integer.BYTES);
-    require(library.call(SystemCall.PIPE2, pipe.address(), O_CLOEXEC, 0), "create a pipe");
+    MemorySegment pipe = libc.arena().allocate(2L * Integer.BYTES);
+    requireSuccess(libc.call(SystemCall.PIPE2, pipe.address(), O_CLOEXEC, 0), "create a pipe");
     int input = pipe.get(JAVA_INT, 0);
     int output = pipe.get(JAVA_INT, Integer.BYTES);
     try {
-      List<String> all = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, "sh", log.toString()));
-      all.addAll(command);
+      List<String> shellCommand =
+          new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, "sh", log.toString()));
+      shellCommand.addAll(command);
       int pid =
-          library.spawn(all.toArray(String[]::new), environment.toArray(String[]::new), input);
-      require(pid, "start " + command.getFirst());
-      Tracee tracee = new Tracee(library, pid);
+          libc.spawn(
+              shellCommand.toArray(String[]::new), environment.toArray(String[]::new), input);
+      requireSuccess(pid, "start " + command.getFirst());
+      Tracee tracee = new Tracee(libc, pid);
       long error = tracee.seize();
       if (error < 0) {
-        library.call(SystemCall.KILL, pid, SIGKILL, 0);
+        libc.call(SystemCall.KILL, pid, SIGKILL, 0);
         tracee.await();
         throw new TracingException("cannot trace programs: ptrace failed with errno " + -error);
       }
-      MemorySegment line = library.buffer(1);
+      MemorySegment line = libc.buffer(1);
       line.set(JAVA_BYTE, 0, (byte) '\n');
-      require(library.call(SystemCall.WRITE, output, line.address(), 1), "start a program");
+      requireSuccess(libc.call(SystemCall.WRITE, output, line.address(), 1), "start a program");
       String failure = "cannot start " + command.getFirst() + "; see " + log + " for the reason";
       runUntil(SIGUSR1, tracee, tracee.await(), failure);
       confine(tracee, view, writableFiles);
       runUntil(Tracee.EXEC_STOP, tracee, tracee.resume(Tracee.Until.SECCOMP, 0), failure);
       return tracee;
     } finally {
-      library.call(SystemCall.CLOSE, input, 0, 0);
-      library.call(SystemCall.CLOSE, output, 0, 0);
+      libc.call(SystemCall.CLOSE, input, 0, 0);
+      libc.call(SystemCall.CLOSE, output, 0, 0);
     }
   }
 
-  private static void runUntil(int wanted, Tracee shell, int firstStop, String failure)
+  private static void runUntil(int expectedStop, Tracee shell, int firstStop, String failure)
       throws IOException {
-    for (int stop = firstStop; stop != wanted; ) {
+    for (int stop = firstStop; stop != expectedStop; ) {
       if (stop < 0) {
         throw new IOException(failure);
       }
@@ -122,15 +124,15 @@ public final class ProgramLauncher {
       view.confinement().apply(calls, view, writableFiles);
       calls.finish();
     } catch (IOException | RuntimeException e) {
-      library.call(SystemCall.KILL, shell.tid(), SIGKILL, 0);
+      libc.call(SystemCall.KILL, shell.tid(), SIGKILL, 0);
       shell.runToExit();
       throw e;
     }
   }
 
-  private static void require(long result, String what) throws IOException {
+  private static void requireSuccess(long result, String action) throws IOException {
     if (result < 0) {
-      throw new IOException("cannot " + what + ": errno " + -result);
+      throw new IOException("cannot " + action + ": errno " + -result);
     }
   }
 }

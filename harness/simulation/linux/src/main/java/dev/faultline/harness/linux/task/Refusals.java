@@ -23,26 +23,28 @@ import org.jspecify.annotations.Nullable;
 public final class Refusals {
 
   /** The time and the number of network reads after a refusal that show that it was survived. */
-  private record Survival(Duration time, int reads) {}
+  private record SurvivalThreshold(Duration time, int reads) {}
 
   /** For a refusal before the first network read, which is when programs probe for features. */
-  private static final Survival AT_STARTUP = new Survival(Duration.ofMillis(100), 10);
+  private static final SurvivalThreshold AT_STARTUP =
+      new SurvivalThreshold(Duration.ofMillis(100), 10);
 
   /** For a later refusal. It allows for a server that drains its connections before it exits. */
-  private static final Survival WHILE_SERVING = new Survival(Duration.ofSeconds(2), 10);
+  private static final SurvivalThreshold WHILE_SERVING =
+      new SurvivalThreshold(Duration.ofSeconds(2), 10);
 
   /** For a test command, which may make a single request. */
-  private static final Survival IN_COMMAND = new Survival(Duration.ZERO, 1);
+  private static final SurvivalThreshold IN_COMMAND = new SurvivalThreshold(Duration.ZERO, 1);
 
   /** After this time, a refusal counts as survived even without any network traffic. */
   private static final long IDLE_NANOS = Duration.ofSeconds(60).toNanos();
 
   /** A program that has survived a refusal, and has met it this often, evidently has a fallback. */
-  private static final int ROUTINE_COUNT = 20;
+  private static final int MIN_REPEATS_FOR_FALLBACK = 20;
 
-  private record Moment(long nanos, long reads) {}
+  private record Progress(long nanos, long reads) {}
 
-  private record Refusal(Moment first, Moment latest, long count) {}
+  private record Refusal(Progress first, Progress latest, long count) {}
 
   private final LongSupplier nowNanos;
   private final boolean isCommand;
@@ -61,12 +63,12 @@ public final class Refusals {
     this.isCommand = isCommand;
   }
 
-  /** Records that {@code what} was refused. Returns true the first time. */
-  boolean add(String what) {
-    Moment now = new Moment(nowNanos.getAsLong(), reads);
-    Refusal earlier = refusals.get(what);
+  /** Records that {@code feature} was refused. Returns true the first time. */
+  boolean add(String feature) {
+    Progress now = new Progress(nowNanos.getAsLong(), reads);
+    Refusal earlier = refusals.get(feature);
     refusals.putLast(
-        what,
+        feature,
         earlier == null
             ? new Refusal(now, now, 1)
             : new Refusal(earlier.first, now, earlier.count + 1));
@@ -94,22 +96,24 @@ public final class Refusals {
   }
 
   /** Returns the most recent refusal that could have caused an exit now, or null. */
-  public @Nullable String possibleCause() {
+  public @Nullable String possibleExitCause() {
     for (Map.Entry<String, Refusal> each : refusals.reversed().entrySet()) {
       Refusal refusal = each.getValue();
       boolean isKnownProbe = refusal.latest.reads == 0 && knownProbes.contains(each.getKey());
       if (!isKnownProbe
-          && !isSurvived(refusal.count >= ROUTINE_COUNT ? refusal.first : refusal.latest)) {
+          && !isSurvived(
+              refusal.count >= MIN_REPEATS_FOR_FALLBACK ? refusal.first : refusal.latest)) {
         return each.getKey();
       }
     }
     return null;
   }
 
-  private boolean isSurvived(Moment refused) {
-    Survival needed = isCommand ? IN_COMMAND : refused.reads == 0 ? AT_STARTUP : WHILE_SERVING;
-    long passedNanos = nowNanos.getAsLong() - refused.nanos;
-    return passedNanos >= IDLE_NANOS
-        || (passedNanos >= needed.time.toNanos() && reads - refused.reads >= needed.reads);
+  private boolean isSurvived(Progress atRefusal) {
+    SurvivalThreshold threshold =
+        isCommand ? IN_COMMAND : atRefusal.reads == 0 ? AT_STARTUP : WHILE_SERVING;
+    long elapsedNanos = nowNanos.getAsLong() - atRefusal.nanos;
+    return elapsedNanos >= IDLE_NANOS
+        || (elapsedNanos >= threshold.time.toNanos() && reads - atRefusal.reads >= threshold.reads);
   }
 }

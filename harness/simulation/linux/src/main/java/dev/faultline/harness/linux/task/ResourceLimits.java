@@ -57,9 +57,9 @@ public final class ResourceLimits {
     ByteBuffer old =
         Structs.allocate(SIZEOF_RLIMIT).putLong(softLimits[resource]).putLong(hardLimits[resource]);
     if (newAddress != 0) {
-      ByteBuffer wanted = Structs.read(call, newAddress, SIZEOF_RLIMIT);
-      long soft = wanted.getLong();
-      long hard = wanted.getLong();
+      ByteBuffer requested = Structs.read(call, newAddress, SIZEOF_RLIMIT);
+      long soft = requested.getLong();
+      long hard = requested.getLong();
       if (Long.compareUnsigned(soft, hard) > 0) {
         return -Errno.EINVAL;
       }

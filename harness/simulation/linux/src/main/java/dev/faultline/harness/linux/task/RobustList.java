@@ -29,7 +29,7 @@ final class RobustList {
   }
 
   /** A futex word that a thread holds while its process calls execve(2), and its value before. */
-  record Held(LinuxThread thread, long address, int value, FutexWord word) {
+  record HeldFutex(LinuxThread thread, long address, int value, FutexWord word) {
 
     /** Restores the word after the call has failed. */
     void restore() {
@@ -53,8 +53,8 @@ final class RobustList {
    * them. This precedes an execve(2): until it returns nobody knows whether it will succeed, and
    * afterwards the memory is gone. No other thread may run in between.
    */
-  static List<Held> handToKernel(LinuxProcess process) {
-    List<Held> held = new ArrayList<>();
+  static List<HeldFutex> handToKernel(LinuxProcess process) {
+    List<HeldFutex> held = new ArrayList<>();
     for (LinuxThread thread : process.threads()) {
       forEach(
           thread,
@@ -63,11 +63,11 @@ final class RobustList {
             if ((value & FUTEX_TID_MASK) == thread.tid()) {
               Structs.writeInt(thread, address, (value & ~FUTEX_TID_MASK) | thread.tracee.tid());
               held.add(
-                  new Held(
+                  new HeldFutex(
                       thread,
                       address,
                       value,
-                      new FutexWord(thread, address, /* isPrivate= */ false).located()));
+                      new FutexWord(thread, address, /* isPrivate= */ false).resolveLocation()));
             }
           });
     }

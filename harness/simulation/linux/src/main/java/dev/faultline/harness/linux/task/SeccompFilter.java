@@ -126,7 +126,7 @@ final class SeccompFilter {
    * The calls that fail as on a kernel built without them, because they reveal the host's CPUs.
    * They are not logged as refusals: glibc and libnuma probe for them in every program, and cope.
    */
-  private static final Set<SystemCall> NOT_CONFIGURED = EnumSet.of(RSEQ, GET_MEMPOLICY);
+  private static final Set<SystemCall> SILENT_ENOSYS_CALLS = EnumSet.of(RSEQ, GET_MEMPOLICY);
 
   /**
    * The calls that are refused without the scheduler seeing them. They would act outside the
@@ -186,7 +186,7 @@ final class SeccompFilter {
     Set<SystemCall> allowed = EnumSet.copyOf(UNSCHEDULED);
     allowed.removeIf(call -> isMonitored(call, confinement));
     returnIfOneOf(code, allowed, SECCOMP_RET_ALLOW);
-    returnIfOneOf(code, NOT_CONFIGURED, SECCOMP_RET_ERRNO | Errno.ENOSYS);
+    returnIfOneOf(code, SILENT_ENOSYS_CALLS, SECCOMP_RET_ERRNO | Errno.ENOSYS);
     // The owner of a descriptor gets SIGIO, and the kernel would take the id for a host process.
     skipOnRealFds(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN, 0);
     skipOnRealFds(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN_EX, 0);
@@ -196,9 +196,9 @@ final class SeccompFilter {
     }
     traceLocks(code);
     traceDirectIo(code);
-    int left = UNSCHEDULED_ON_REAL_FDS.size();
+    int remaining = UNSCHEDULED_ON_REAL_FDS.size();
     for (SystemCall each : UNSCHEDULED_ON_REAL_FDS) {
-      add(code, JUMP_IF_EQUAL, left--, 0, each.number());
+      add(code, JUMP_IF_EQUAL, remaining--, 0, each.number());
     }
     add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
     add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS);

@@ -13,14 +13,14 @@ import dev.faultline.harness.simulation.kernel.Descriptor;
  */
 public final class SignalDrivenIo implements Descriptor.Watcher {
 
-  private final LinuxWorld world;
+  private final SimulatedKernel kernel;
   private final LinuxNode node;
   private final Descriptor file;
   private boolean isEnabled;
   private int owner;
 
   SignalDrivenIo(LinuxThread creator, Descriptor file) {
-    this.world = creator.world();
+    this.kernel = creator.kernel();
     this.node = creator.process().node();
     this.file = file;
     file.watch(this);
@@ -48,14 +48,14 @@ public final class SignalDrivenIo implements Descriptor.Watcher {
   public void changed(int ready) {
     if (isEnabled && !file.isClosed() && (ready & (POLLIN | POLLHUP | POLLERR)) != 0) {
       // Use a separate task, because another thread may be in the middle of a system call now.
-      var _ = world.scheduler().forAnyThread().after(0, this::signalOwner);
+      var _ = kernel.scheduler().forAnyThread().after(0, this::signalOwner);
     }
   }
 
   private void signalOwner() {
     for (LinuxProcess each : node.processes()) {
       if ((each.pid() == owner || each.pgid() == -owner) && !each.hasExited()) {
-        world.lifecycle().signals().sendFromTimer(each, null, SIGIO);
+        kernel.lifecycle().signals().sendFromTimer(each, null, SIGIO);
       }
     }
   }

@@ -92,7 +92,7 @@ public final class SignalFd extends Descriptor {
   }
 
   @Override
-  protected void closing() {
+  protected void onClose() {
     process.signalFds().remove(this);
   }
 }

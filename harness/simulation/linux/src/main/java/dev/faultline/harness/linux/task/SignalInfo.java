@@ -75,7 +75,7 @@ public record SignalInfo(int signal, int sender, int code, long value) {
     if (signal == SIGCHLD && code > 0) {
       info.putInt(SI_PID, process.node().virtualPid(info.getInt(SI_PID)));
     } else if (code <= 0) { // Sent from user space, which means by this JVM.
-      SignalInfo sent = process.takeSent(signal);
+      SignalInfo sent = process.takeSentSignal(signal);
       if (sent != null) {
         sent.writeTo(info);
       }

@@ -132,16 +132,16 @@ public final class SignalTimers implements SyscallHandler {
 
   @Override
   public long handle(Call call) throws BadAddressException {
-    int first = (int) call.argument(0);
-    long second = call.argument(1);
+    int arg0 = (int) call.argument(0);
+    long arg1 = call.argument(1);
     return switch (call.syscall()) {
-      case ALARM -> alarm(call, first);
-      case SETITIMER -> setitimer(call, first, second);
-      case GETITIMER -> getitimer(call, first, second);
-      case TIMER_CREATE -> timerCreate(call, first, second, call.argument(2));
+      case ALARM -> alarm(call, arg0);
+      case SETITIMER -> setitimer(call, arg0, arg1);
+      case GETITIMER -> getitimer(call, arg0, arg1);
+      case TIMER_CREATE -> timerCreate(call, arg0, arg1, call.argument(2));
       default -> {
-        Timer timer = first < 0 ? null : timers(call).get(first);
-        yield timer == null ? -Errno.EINVAL : operateOn(call, timer, first);
+        Timer timer = arg0 < 0 ? null : timers(call).get(arg0);
+        yield timer == null ? -Errno.EINVAL : handleTimerCall(call, timer, arg0);
       }
     };
   }
@@ -174,10 +174,10 @@ public final class SignalTimers implements SyscallHandler {
   /** Implements alarm(2). Returns the seconds left of the previous alarm, rounded up. */
   private long alarm(Call call, int seconds) {
     Timer alarm = realTimer(call);
-    long left = alarm.remainingNanos();
+    long remainingNanos = alarm.remainingNanos();
     long now = nowOf(call.process(), CLOCK_MONOTONIC);
     alarm.set(seconds == 0 ? 0 : now + seconds * 1_000_000_000L, 0);
-    return (left + 999_999_999) / 1_000_000_000;
+    return (remainingNanos + 999_999_999) / 1_000_000_000;
   }
 
   private static void writeItimerval(Call call, long address, @Nullable Timer timer)
@@ -214,19 +214,19 @@ public final class SignalTimers implements SyscallHandler {
   }
 
   /** Implements timer_settime(2), timer_gettime(2), timer_delete(2) and timer_getoverrun(2). */
-  private long operateOn(Call call, Timer timer, int id) throws BadAddressException {
+  private long handleTimerCall(Call call, Timer timer, int id) throws BadAddressException {
     switch (call.syscall()) {
       case TIMER_SETTIME -> {
         long interval = TimeStructs.readTimespec(call, call.argument(2));
-        long when = TimeStructs.readTimespec(call, call.argument(2) + SIZEOF_TIMESPEC);
-        if (interval < 0 || when < 0) {
+        long initial = TimeStructs.readTimespec(call, call.argument(2) + SIZEOF_TIMESPEC);
+        if (interval < 0 || initial < 0) {
           return -Errno.EINVAL;
         }
         writeItimerspec(call, call.argument(3), timer);
         boolean isAbsolute = (call.argument(1) & TIMER_ABSTIME) != 0;
         timer.clock = Time.timerClock(timer.createdClock, isAbsolute);
         long from = isAbsolute ? 0 : nowOf(call.process(), timer.clock);
-        timer.set(when == 0 ? 0 : from + when, interval);
+        timer.set(initial == 0 ? 0 : from + initial, interval);
       }
       case TIMER_GETTIME -> writeItimerspec(call, call.argument(1), timer);
       case TIMER_DELETE -> {

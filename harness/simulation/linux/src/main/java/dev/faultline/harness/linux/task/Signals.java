@@ -68,36 +68,36 @@ public final class Signals {
   private static final Set<SystemCall> CHILD_WAITS =
       EnumSet.of(SystemCall.WAIT4, SystemCall.WAITID);
 
-  private final LinuxWorld world;
-  private final CLibrary library;
-  private final StopSignals stops;
+  private final SimulatedKernel kernel;
+  private final CLibrary libc;
+  private final StopSignals stopSignals;
 
-  Signals(LinuxWorld world, CLibrary library) {
-    this.world = world;
-    this.library = library;
-    this.stops = new StopSignals(world, this);
+  Signals(SimulatedKernel kernel, CLibrary libc) {
+    this.kernel = kernel;
+    this.libc = libc;
+    this.stopSignals = new StopSignals(kernel, this);
   }
 
   // Sending.
 
   /** Sends a signal to a process. */
   public void send(LinuxProcess process, SignalInfo info) {
-    if (stops.intercept(process, info.signal())) {
+    if (stopSignals.intercept(process, info.signal())) {
       return;
     }
-    process.recordSent(info);
-    library.call(SystemCall.KILL, process.hostPid(), info.signal(), 0);
+    process.recordSentSignal(info);
+    libc.call(SystemCall.KILL, process.hostPid(), info.signal(), 0);
     interruptOne(process.threads(), info.signal());
   }
 
   /** Sends a signal to one thread. */
   public void send(LinuxThread thread, SignalInfo info) {
     LinuxProcess process = thread.process();
-    if (stops.intercept(process, info.signal())) {
+    if (stopSignals.intercept(process, info.signal())) {
       return;
     }
-    process.recordSent(info);
-    library.call(SystemCall.TGKILL, process.hostPid(), thread.tracee.tid(), info.signal());
+    process.recordSentSignal(info);
+    libc.call(SystemCall.TGKILL, process.hostPid(), thread.tracee.tid(), info.signal());
     interruptOne(List.of(thread), info.signal());
   }
 
@@ -107,7 +107,7 @@ public final class Signals {
    * @param thread the thread to signal, or null to signal the process
    */
   void sendFromTimer(LinuxProcess process, @Nullable LinuxThread thread, int signal) {
-    world.onTracerThread(() -> {
+    kernel.onTracerThread(() -> {
       if (thread == null) {
         send(process, SignalInfo.toProcess(signal, 0));
       } else if (thread.isSchedulable()) {
@@ -271,7 +271,7 @@ public final class Signals {
 
   /** Returns whether the temporary mask of the thread's call blocks {@code signal}. */
   private static boolean isMaskedByCall(LinuxThread thread, int signal) {
-    if (signal == SIGKILL || !thread.isKnown()) {
+    if (signal == SIGKILL || !thread.isKnownSyscall()) {
       return false;
     }
     try {
@@ -298,7 +298,7 @@ public final class Signals {
     if (isMaskedByCall(thread, signal)) {
       return false;
     }
-    if (thread.isKnown() && thread.syscall() == SystemCall.RT_SIGSUSPEND) {
+    if (thread.isKnownSyscall() && thread.syscall() == SystemCall.RT_SIGSUSPEND) {
       thread.wake(); // The kernel must deliver the signal, so that the handler has the call's mask.
       return true;
     }
@@ -334,7 +334,7 @@ public final class Signals {
   /** Handles a ptrace signal-delivery-stop. Returns the signal to deliver, or 0 to suppress it. */
   int onDeliveryStop(LinuxThread thread, int signal) {
 
-    if (signal == SIGSTOP || stops.intercept(thread.process(), signal)) {
+    if (signal == SIGSTOP || stopSignals.intercept(thread.process(), signal)) {
       return 0; // A late SIGSTOP from the watchdog, or a stop signal that was blocked until now.
     }
     MemorySegment info = thread.tracee.getSiginfo();

@@ -21,11 +21,11 @@ import java.util.stream.Stream;
  */
 final class StopSignals {
 
-  private final LinuxWorld world;
+  private final SimulatedKernel kernel;
   private final Signals signals;
 
-  StopSignals(LinuxWorld world, Signals signals) {
-    this.world = world;
+  StopSignals(SimulatedKernel kernel, Signals signals) {
+    this.kernel = kernel;
     this.signals = signals;
   }
 
@@ -39,7 +39,7 @@ final class StopSignals {
       if (process.groupStop().isStopped()) {
         for (LinuxThread each : process.groupStop().end()) {
           each.setReady(false);
-          world.makeReady(each);
+          kernel.makeReady(each);
         }
         notifyParent(process, signal);
       }

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 final class SyscallFormatter {
 
   /** Arguments from this value up are assumed to be addresses. */
-  private static final long LARGEST_NUMBER = 1 << 20;
+  private static final long MAX_PRINTED_VALUE = 1 << 20;
 
   /**
    * Arguments below this value are assumed to be stack addresses, whose low 32 bits are negative.
    */
-  private static final long SMALLEST_NUMBER = -4096;
+  private static final long MIN_PRINTED_VALUE = -4096;
 
   private static final int MAX_BYTES = 1 << 20;
   private static final int SHOWN_BYTES = 80;
@@ -32,7 +32,7 @@ final class SyscallFormatter {
 
   /** Formats the call that a thread is stopped in, before its handler can close a descriptor. */
   static String call(LinuxThread call) {
-    if (!call.isKnown()) {
+    if (!call.isKnownSyscall()) {
       return "system call number " + call.callNumber();
     }
     StringJoiner text = new StringJoiner(", ", call.syscall() + "(", ")");
@@ -100,10 +100,10 @@ final class SyscallFormatter {
     long value = call.argument(index);
     for (PathArgument each : PathArgument.of(syscall)) {
       if (index == each.pathIndex()) {
-        return '"' + DescriptorText.ofPath(call, each.text(call, call.arguments())) + '"';
+        return '"' + FdFormatter.ofPath(call, each.readPath(call, call.arguments())) + '"';
       }
       if (index == each.dirfdIndex()) {
-        return DescriptorText.ofFd(call, (int) value);
+        return FdFormatter.ofFd(call, (int) value);
       }
     }
     boolean isFd =
@@ -113,15 +113,17 @@ final class SyscallFormatter {
           default -> index == 0 && SyscallTable.takesFd(syscall);
         };
     if (isFd) {
-      return DescriptorText.ofFd(call, (int) value);
+      return FdFormatter.ofFd(call, (int) value);
     }
     if (syscall == SystemCall.SENDTO
         ? index == 4
         : index == 1 && (syscall == SystemCall.BIND || syscall == SystemCall.CONNECT)) {
-      return DescriptorText.ofSocketAddress(call, value, (int) call.argument(index + 1));
+      return FdFormatter.ofSocketAddress(call, value, (int) call.argument(index + 1));
     }
     long number = (int) value < 0 ? (int) value : value;
-    return number >= SMALLEST_NUMBER && number < LARGEST_NUMBER ? Long.toString(number) : "...";
+    return number >= MIN_PRINTED_VALUE && number < MAX_PRINTED_VALUE
+        ? Long.toString(number)
+        : "...";
   }
 
   /** Formats the result of a handler or of the kernel, to follow the text of {@link #call}. */
@@ -137,11 +139,11 @@ final class SyscallFormatter {
     }
     StringBuilder text = new StringBuilder(" = ");
     boolean isAddress = call.syscall() == SystemCall.MMAP || call.syscall() == SystemCall.SHMAT;
-    boolean isPeer = call.syscall() == SystemCall.ACCEPT || call.syscall() == SystemCall.ACCEPT4;
+    boolean isAccept = call.syscall() == SystemCall.ACCEPT || call.syscall() == SystemCall.ACCEPT4;
     text.append(
         isAddress
             ? "..."
-            : isPeer ? DescriptorText.ofFd(call, (int) result) : Long.toString(result));
+            : isAccept ? FdFormatter.ofFd(call, (int) result) : Long.toString(result));
     try {
       IoVector data = result > 0 && result < MAX_BYTES ? writtenBuffers(call) : null;
       if (data != null) {
@@ -167,7 +169,7 @@ final class SyscallFormatter {
   /** Formats a write that went through the {@link GoIoFastPath}. */
   static String ofWrite(LinuxThread thread, int fd, byte[] data) {
     return "write(%s, ..., %d) without a stop = %2$d, bytes %s"
-        .formatted(DescriptorText.ofFd(thread, fd), data.length, summarize(data));
+        .formatted(FdFormatter.ofFd(thread, fd), data.length, summarize(data));
   }
 
   /** Returns the CRC-32 of the data, followed by its first bytes with dots for unprintable ones. */

@@ -110,18 +110,18 @@ public final class SyscallTable {
   public void registerFallback(SyscallHandler handler, SystemCall... calls) {
     for (SystemCall each : calls) {
       SyscallHandler first = handlers[each.ordinal()];
-      SyscallHandler both =
+      SyscallHandler chained =
           call -> {
             long result = first.handle(call);
             return result == SyscallHandler.PASS_THROUGH ? handler.handle(call) : result;
           };
-      handlers[each.ordinal()] = first.equals(UNKNOWN) ? handler : both;
+      handlers[each.ordinal()] = first.equals(UNKNOWN) ? handler : chained;
     }
   }
 
   /** Runs the handler for a thread's current call. See {@link SyscallHandler#handle}. */
   long dispatch(LinuxThread call) {
-    if (!call.isKnown()) {
+    if (!call.isKnownSyscall()) {
       call.process().node().reportUnsupported("system call number " + call.callNumber());
       return -Errno.ENOSYS;
     }

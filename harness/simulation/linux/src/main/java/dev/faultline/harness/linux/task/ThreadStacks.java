@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.WeakHashMap;
 
-/** Takes the stacks of the threads of one {@link LinuxWorld}, on its tracer thread. */
+/** Takes the stacks of the threads of one {@link SimulatedKernel}, on its tracer thread. */
 final class ThreadStacks {
 
   private final Unwinder unwinder = new Unwinder();

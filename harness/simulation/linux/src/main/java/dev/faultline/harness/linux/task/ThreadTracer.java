@@ -63,29 +63,29 @@ final class ThreadTracer {
   /** Prepares a thread that is about to run. {@code page} is the data area of its node. */
   void beforeResume(LinuxThread thread, MemorySegment page) {
     if (thread.process().isGo() && tracer.capturesStacks()) {
-      thread.process().goFastPath().stopWrites(page);
+      thread.process().goFastPath().trapWrites(page);
     }
     breakpoints.beforeResume(thread, scheduler.nowNanos());
   }
 
   /** Returns true if this class has caused {@code stop}. The thread must then just be resumed. */
-  boolean absorbs(LinuxThread thread, int stop, MemorySegment page) {
+  boolean handleStop(LinuxThread thread, int stop, MemorySegment page) {
     return stop == SIGTRAP
         ? breakpoints.onTrap(thread, scheduler.nowNanos())
-        : stop == Tracee.SECCOMP_STOP && thread.process().isGo() && queuesWrite(thread, page);
+        : stop == Tracee.SECCOMP_STOP && thread.process().isGo() && tryQueueWrite(thread, page);
   }
 
-  private boolean queuesWrite(LinuxThread thread, MemorySegment page) {
+  private boolean tryQueueWrite(LinuxThread thread, MemorySegment page) {
     Tracee tracee = thread.tracee;
     tracee.readRegisters();
     boolean isQueued =
         SystemCall.of((int) tracee.get(ORIG_RAX)) == SystemCall.WRITE
-            && tracee.get(RIP) >= SharedPage.CODE
-            && tracee.get(RIP) < SharedPage.DATA
+            && tracee.get(RIP) >= SharedPage.CODE_ADDRESS
+            && tracee.get(RIP) < SharedPage.DATA_ADDRESS
             && thread
                 .process()
                 .goFastPath()
-                .queueStoppedWrite(
+                .queueTrappedWrite(
                     page, tracee, (int) tracee.argument(0), tracee.argument(1), tracee.argument(2));
     if (isQueued) {
       queuedStacks.add(thread.stack());

@@ -28,7 +28,7 @@ final class TimeStampCounter {
   private static final byte[] RDTSCP = {0x0f, 0x01, (byte) 0xf9};
 
   private final LongSupplier nowNanos;
-  private long last;
+  private long lastReading;
 
   TimeStampCounter(LongSupplier nowNanos) {
     this.nowNanos = nowNanos;
@@ -51,9 +51,9 @@ final class TimeStampCounter {
     }
     // Libraries divide by differences, so readings increase. Go seeds its generators with patched
     // readings, and known seeds reproduce only if those stay equal to the world time.
-    last = Math.max(nowNanos.getAsLong(), signal == SIGSEGV ? last + 1 : last);
-    tracee.set(RAX, last & 0xffffffffL);
-    tracee.set(RDX, last >>> Integer.SIZE);
+    lastReading = Math.max(nowNanos.getAsLong(), signal == SIGSEGV ? lastReading + 1 : lastReading);
+    tracee.set(RAX, lastReading & 0xffffffffL);
+    tracee.set(RDX, lastReading >>> Integer.SIZE);
     if (length == RDTSCP.length) {
       tracee.set(RCX, 0); // The CPU number.
     }

@@ -57,7 +57,7 @@ public final class WriteMonitor {
   void run(LinuxThread thread) {
     long result;
     try {
-      result = result(thread);
+      result = execute(thread);
     } catch (BadAddressException _) {
       result = -Errno.EFAULT;
     }
@@ -68,7 +68,7 @@ public final class WriteMonitor {
     }
   }
 
-  private long result(LinuxThread thread) throws BadAddressException {
+  private long execute(LinuxThread thread) throws BadAddressException {
     SystemCall call = thread.syscall();
     boolean isEmulated = view.confinement() == Confinement.LANDLOCK;
     if (isEmulated && (call == EXECVE || call == EXECVEAT)) {
@@ -104,27 +104,27 @@ public final class WriteMonitor {
   /** Logs a call if its result is a refusal. Returns the result that the program gets. */
   long observe(Call call, long result) throws BadAddressException {
     boolean isMkdir = call.syscall() == MKDIR || call.syscall() == MKDIRAT;
-    if (isDataRemoved && isMkdir && result == -Errno.EEXIST && namesData(call)) {
+    if (isDataRemoved && isMkdir && result == -Errno.EEXIST && targetsDataDirectory(call)) {
       isDataRemoved = false;
       return 0;
     }
     if (result >= 0 || !ERRORS.contains((int) -result) || !PathArgument.writes(call)) {
       return result;
     }
-    if (removesDirectory(call) && namesData(call)) {
+    if (removesDirectory(call) && targetsDataDirectory(call)) {
       // The data directory is a mount point, but `rm -rf DATA && mkdir DATA` has to work.
       boolean isEmpty = isEmpty(view.data());
       isDataRemoved |= isEmpty;
       return isEmpty ? 0 : -Errno.ENOTEMPTY;
     }
     for (PathArgument argument : PathArgument.of(call.syscall())) {
-      refused(call.syscall(), argument.resolve(call, call.syscall(), call.arguments()));
+      logRefusal(call.syscall(), argument.resolve(call, call.syscall(), call.arguments()));
     }
     return result;
   }
 
   /** Logs a failed call, unless its file is in a writable directory. */
-  public void refused(SystemCall call, @Nullable Lookup file) {
+  public void logRefusal(SystemCall call, @Nullable Lookup file) {
     if (file == null || view.writableRoot(file.path()) != null) {
       return;
     }
@@ -147,7 +147,7 @@ public final class WriteMonitor {
         || (call.syscall() == UNLINKAT && (call.argument(2) & AT_REMOVEDIR) != 0);
   }
 
-  private boolean namesData(Call call) throws BadAddressException {
+  private boolean targetsDataDirectory(Call call) throws BadAddressException {
     Lookup file =
         PathArgument.of(call.syscall()).getFirst().resolve(call, call.syscall(), call.arguments());
     return file != null && file.path().equals(view.data());

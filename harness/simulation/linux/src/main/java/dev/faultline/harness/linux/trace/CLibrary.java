@@ -26,38 +26,38 @@ public final class CLibrary {
   private static final Linker LINKER = Linker.nativeLinker();
   private static final Linker.Option CAPTURE_ERRNO = Linker.Option.captureCallState("errno");
 
-  private static final FunctionDescriptor SYSCALL =
+  private static final FunctionDescriptor SYSCALL_DESCRIPTOR =
       FunctionDescriptor.of(
           JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
 
   /** A handle for syscall(2), which covers everything except posix_spawn(3). */
-  private static final MethodHandle CALL =
-      function("syscall", SYSCALL, Linker.Option.firstVariadicArg(1));
+  private static final MethodHandle SYSCALL_HANDLE =
+      downcall("syscall", SYSCALL_DESCRIPTOR, Linker.Option.firstVariadicArg(1));
 
   private static final MethodHandle SPAWN =
-      function(
+      downcall(
           "posix_spawn",
           FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS));
 
   private static final MethodHandle SPAWN_ACTIONS =
-      function("posix_spawn_file_actions_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+      downcall("posix_spawn_file_actions_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
 
   private static final MethodHandle SPAWN_DUP =
-      function(
+      downcall(
           "posix_spawn_file_actions_adddup2",
           FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
 
   private static final MethodHandle SPAWN_ATTR_INIT =
-      function("posix_spawnattr_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+      downcall("posix_spawnattr_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
 
   private static final MethodHandle SPAWN_FLAGS =
-      function("posix_spawnattr_setflags", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_SHORT));
+      downcall("posix_spawnattr_setflags", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_SHORT));
 
   private static final MethodHandle SPAWN_MASK =
-      function("posix_spawnattr_setsigmask", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+      downcall("posix_spawnattr_setsigmask", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
 
   private static final MethodHandle SPAWN_DEFAULTS =
-      function("posix_spawnattr_setsigdefault", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+      downcall("posix_spawnattr_setsigdefault", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
 
   /**
    * Gives the child default signal dispositions, an empty signal mask and a session of its own, so
@@ -70,13 +70,13 @@ public final class CLibrary {
   private static final int STRUCTURE_BYTES = 1024;
 
   private final Arena arena = Arena.ofAuto();
-  private final MemorySegment error =
+  private final MemorySegment errnoBuffer =
       arena.allocate(
           MemoryLayout.structLayout(Linker.Option.captureStateLayout().memberLayouts().getFirst()));
 
   private MemorySegment buffer = arena.allocate(1 << 16, Long.BYTES);
 
-  private static MethodHandle function(
+  private static MethodHandle downcall(
       String name, FunctionDescriptor type, Linker.Option... options) {
     Linker.Option[] all = new Linker.Option[options.length + 1];
     System.arraycopy(options, 0, all, 1, options.length);
@@ -102,8 +102,9 @@ public final class CLibrary {
   /** Makes a system call in this JVM. Returns its result or a negated errno. */
   long call(SystemCall call, long a, long b, long c, long d, long e, long f) {
     try {
-      long result = (long) CALL.invokeExact(error, (long) call.number(), a, b, c, d, e, f);
-      return result == -1 ? -error.get(JAVA_INT, 0) : result;
+      long result =
+          (long) SYSCALL_HANDLE.invokeExact(errnoBuffer, (long) call.number(), a, b, c, d, e, f);
+      return result == -1 ? -errnoBuffer.get(JAVA_INT, 0) : result;
     } catch (Throwable unexpected) {
       throw new IllegalStateException(unexpected);
     }
@@ -125,35 +126,35 @@ public final class CLibrary {
       MemorySegment actions = temporary.allocate(STRUCTURE_BYTES, Long.BYTES);
       MemorySegment attributes = temporary.allocate(STRUCTURE_BYTES, Long.BYTES);
       MemorySegment noSignals = temporary.allocate(STRUCTURE_BYTES, Long.BYTES);
-      int failed = (int) SPAWN_ACTIONS.invokeExact(error, actions);
-      failed |= (int) SPAWN_DUP.invokeExact(error, actions, input, 0);
-      failed |= (int) SPAWN_ATTR_INIT.invokeExact(error, attributes);
-      failed |= (int) SPAWN_FLAGS.invokeExact(error, attributes, SPAWN_ATTR_FLAGS);
-      failed |= (int) SPAWN_MASK.invokeExact(error, attributes, noSignals);
+      int failed = (int) SPAWN_ACTIONS.invokeExact(errnoBuffer, actions);
+      failed |= (int) SPAWN_DUP.invokeExact(errnoBuffer, actions, input, 0);
+      failed |= (int) SPAWN_ATTR_INIT.invokeExact(errnoBuffer, attributes);
+      failed |= (int) SPAWN_FLAGS.invokeExact(errnoBuffer, attributes, SPAWN_ATTR_FLAGS);
+      failed |= (int) SPAWN_MASK.invokeExact(errnoBuffer, attributes, noSignals);
       failed |=
           (int)
               SPAWN_DEFAULTS.invokeExact(
-                  error, attributes, temporary.allocate(128).fill((byte) -1));
+                  errnoBuffer, attributes, temporary.allocate(128).fill((byte) -1));
       if (failed != 0) {
         return -failed;
       }
       int spawnError =
           (int)
               SPAWN.invokeExact(
-                  error,
+                  errnoBuffer,
                   pid,
                   temporary.allocateFrom(command[0]),
                   actions,
                   attributes,
-                  strings(temporary, command),
-                  strings(temporary, environment));
+                  toStringArray(temporary, command),
+                  toStringArray(temporary, environment));
       return spawnError == 0 ? pid.get(JAVA_INT, 0) : -spawnError;
     } catch (Throwable unexpected) {
       throw new IllegalStateException(unexpected);
     }
   }
 
-  private static MemorySegment strings(Arena temporary, String[] strings) {
+  private static MemorySegment toStringArray(Arena temporary, String[] strings) {
     MemorySegment all = temporary.allocate(ADDRESS, strings.length + 1L);
     for (int i = 0; i < strings.length; i++) {
       all.setAtIndex(ADDRESS, i, temporary.allocateFrom(strings[i]));

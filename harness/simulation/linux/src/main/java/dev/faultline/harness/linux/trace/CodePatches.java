@@ -45,24 +45,24 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
   /**
    * An instruction sequence to replace, at a virtual address before relocation.
    *
-   * @param function the offset of the shared page function to call instead, or {@link #RDTSC} to
-   *     trap
+   * @param functionOffset the offset of the shared page function to call instead, or {@link #RDTSC}
+   *     to trap
    */
-  public record Patch(long address, int length, int function) {
+  public record Patch(long address, int length, int functionOffset) {
 
     public boolean isRdtsc() {
-      return function == RDTSC;
+      return functionOffset == RDTSC;
     }
 
     /**
-     * Returns the machine code to write at the relocated address {@code at}. It is empty if the
-     * shared page is out of reach of a 32-bit relative call.
+     * Returns the machine code to write at the relocated address {@code relocatedAddress}. It is
+     * empty if the shared page is out of reach of a 32-bit relative call.
      */
-    public byte[] replacement(long at) {
+    public byte[] replacement(long relocatedAddress) {
       if (isRdtsc()) {
         return UD2.clone();
       }
-      long distance = SharedPage.CODE + function - (at + CALL_BYTES);
+      long distance = SharedPage.CODE_ADDRESS + functionOffset - (relocatedAddress + CALL_BYTES);
       return (int) distance != distance
           ? new byte[0]
           : ByteBuffer.allocate(length)
@@ -91,15 +91,15 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
   private static final class Signature {
 
     final byte[] code;
-    final int at;
+    final int offset;
     final int length;
-    final int function;
+    final int functionOffset;
 
-    Signature(String code, int at, int length, int function) {
+    Signature(String code, int offset, int length, int functionOffset) {
       this.code = HexFormat.of().parseHex(code);
-      this.at = at;
+      this.offset = offset;
       this.length = length;
-      this.function = function;
+      this.functionOffset = functionOffset;
     }
   }
 
@@ -116,7 +116,7 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
           new Signature("b8190100000f05", 0, 7, SharedPage.GO_EPOLL), // mov eax, 281; syscall
           new Signature("b8ca0000000f05", 0, 7, SharedPage.GO_FUTEX)); // mov eax, 202; syscall
 
-  private static final List<Signature> ALL =
+  private static final List<Signature> ALL_SIGNATURES =
       Stream.concat(RDTSC_SIGNATURES.stream(), GO_SYSCALL_SIGNATURES.stream()).toList();
 
   private static final int MAX_SIGNATURE_BYTES = 16;
@@ -144,7 +144,11 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
           int from = (int) elf.getLong(segment + P_OFFSET);
           byte[] code = new byte[(int) elf.getLong(segment + P_FILESZ)];
           elf.get(from, code);
-          find(code, isGo ? ALL : RDTSC_SIGNATURES, elf.getLong(segment + P_VADDR), patches);
+          find(
+              code,
+              isGo ? ALL_SIGNATURES : RDTSC_SIGNATURES,
+              elf.getLong(segment + P_VADDR),
+              patches);
         }
       }
       return new CodePatches(elf.getLong(E_ENTRY), isGo, List.copyOf(patches));
@@ -158,30 +162,31 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
    */
   private static void find(
       byte[] code, List<Signature> signatures, long address, List<Patch> patches) {
-    Signature[] wanted = signatures.toArray(Signature[]::new);
+    Signature[] candidates = signatures.toArray(Signature[]::new);
     boolean[] mayMatch = new boolean[1 << Short.SIZE];
     signatures.forEach(signature -> mayMatch[twoBytes(signature.code, 0)] = true);
     for (int i = 0; i < code.length - MAX_SIGNATURE_BYTES; i++) {
       if (mayMatch[twoBytes(code, i)]) {
-        for (Signature signature : wanted) {
+        for (Signature signature : candidates) {
           if (Arrays.equals(
               code, i, i + signature.code.length, signature.code, 0, signature.code.length)) {
             patches.add(
-                new Patch(address + i + signature.at, signature.length, signature.function));
+                new Patch(
+                    address + i + signature.offset, signature.length, signature.functionOffset));
           }
         }
       }
     }
   }
 
-  private static int twoBytes(byte[] code, int at) {
-    return (code[at] & 0xff) << Byte.SIZE | (code[at + 1] & 0xff);
+  private static int twoBytes(byte[] code, int offset) {
+    return (code[offset] & 0xff) << Byte.SIZE | (code[offset + 1] & 0xff);
   }
 
-  private static int indexOf(byte[] code, int from, byte[] wanted) {
-    for (int i = from; i <= code.length - wanted.length; i++) {
-      if (code[i] == wanted[0]
-          && Arrays.equals(code, i, i + wanted.length, wanted, 0, wanted.length)) {
+  private static int indexOf(byte[] code, int from, byte[] pattern) {
+    for (int i = from; i <= code.length - pattern.length; i++) {
+      if (code[i] == pattern[0]
+          && Arrays.equals(code, i, i + pattern.length, pattern, 0, pattern.length)) {
         return i;
       }
     }

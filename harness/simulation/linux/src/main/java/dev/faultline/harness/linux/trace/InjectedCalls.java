@@ -17,7 +17,7 @@ public final class InjectedCalls {
   private static final int SCRATCH_BYTES = 64 << 10;
 
   private final Tracee tracee;
-  private long used;
+  private long usedScratchBytes;
 
   public InjectedCalls(Tracee tracee) {
     this.tracee = tracee;
@@ -30,9 +30,9 @@ public final class InjectedCalls {
   }
 
   /** Makes a call, and returns its result or a negated errno. */
-  long attempt(SystemCall call, long... arguments) {
+  long tryCall(SystemCall call, long... arguments) {
     long result = tracee.inject(/* isBeforeCall= */ false, call, arguments);
-    used = 0;
+    usedScratchBytes = 0;
     return result;
   }
 
@@ -41,8 +41,8 @@ public final class InjectedCalls {
    *
    * @param subject what the call acts on, for the error message
    */
-  public long require(Object subject, SystemCall call, long... arguments) throws IOException {
-    long result = attempt(call, arguments);
+  public long callOrThrow(Object subject, SystemCall call, long... arguments) throws IOException {
+    long result = tryCall(call, arguments);
     if (result < 0) {
       throw new IOException("%s(%s) failed with errno %d".formatted(call, subject, -result));
     }
@@ -50,14 +50,14 @@ public final class InjectedCalls {
   }
 
   /** Copies a string into the process. The returned address is valid for the next call only. */
-  public long string(Object text) {
-    return struct(ByteBuffer.wrap((text + "\0").getBytes(StandardCharsets.UTF_8)));
+  public long copyString(Object text) {
+    return copyStruct(ByteBuffer.wrap((text + "\0").getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Copies a structure into the process. The returned address is valid for the next call only. */
-  public long struct(ByteBuffer data) {
-    long address = tracee.get(RSP) - SCRATCH_BYTES + used;
-    used += data.capacity();
+  public long copyStruct(ByteBuffer data) {
+    long address = tracee.get(RSP) - SCRATCH_BYTES + usedScratchBytes;
+    usedScratchBytes += data.capacity();
     try {
       tracee.write(address, Structs.bytes(data));
     } catch (BadAddressException e) {

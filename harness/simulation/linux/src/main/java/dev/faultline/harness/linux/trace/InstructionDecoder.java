@@ -14,7 +14,7 @@ final class InstructionDecoder {
    *   x  invalid       p  legacy prefix   r  REX prefix    V  VEX or EVEX prefix
    *   2  a second byte 8  the map 0F 38   A  the map 0F 3A
    */
-  private static final String ONE_BYTE =
+  private static final String ONE_BYTE_OPCODES =
       """
       mmmmbzxxmmmmbzx2 mmmmbzxxmmmmbzxx mmmmbzpxmmmmbzpx mmmmbzpxmmmmbzpx
       rrrrrrrrrrrrrrrr ................ xxVmppppzZbBxxxx bbbbbbbbbbbbbbbb
@@ -23,7 +23,7 @@ final class InstructionDecoder {
       """
           .replaceAll("\\s", "");
 
-  private static final String TWO_BYTES =
+  private static final String TWO_BYTE_OPCODES =
       """
       xmxxx.xxxxx.xmxx mmmmmmmmmmmmmmmm xxxxxxxxmmmmmmmm x.xxxxxx8xAxxxxx
       mmmmmmmmmmmmmmmm mmmmmmmmmmmmmmmm mmmmmmmmmmmmmmmm BBBBmmm.xxxxmmmm
@@ -49,53 +49,57 @@ final class InstructionDecoder {
     if (start + 1 < code.length && code[start] == 0 && code[start + 1] == 0) {
       return 0; // Padding, although it is a valid ADD.
     }
-    int at = start;
+    int offset = start;
     int operandBytes = 4;
-    for (; ONE_BYTE.charAt(get(code, at)) == 'p' && at - start < MAX_BYTES; at++) {
-      operandBytes = get(code, at) == OPERAND_SIZE ? 2 : operandBytes;
+    for (;
+        ONE_BYTE_OPCODES.charAt(byteAt(code, offset)) == 'p' && offset - start < MAX_BYTES;
+        offset++) {
+      operandBytes = byteAt(code, offset) == OPERAND_SIZE ? 2 : operandBytes;
     }
-    if (ONE_BYTE.charAt(get(code, at)) == 'r') {
-      operandBytes = (get(code, at++) & REX_W) != 0 ? 8 : operandBytes;
+    if (ONE_BYTE_OPCODES.charAt(byteAt(code, offset)) == 'r') {
+      operandBytes = (byteAt(code, offset++) & REX_W) != 0 ? 8 : operandBytes;
     }
-    int opcode = get(code, at++);
-    char form = ONE_BYTE.charAt(opcode);
+    int opcode = byteAt(code, offset++);
+    char form = ONE_BYTE_OPCODES.charAt(opcode);
     if (form == '2') {
-      form = TWO_BYTES.charAt(get(code, at++));
+      form = TWO_BYTE_OPCODES.charAt(byteAt(code, offset++));
       if (form == '8' || form == 'A') {
         form = form == '8' ? 'm' : 'B';
-        at++;
+        offset++;
       }
     } else if (form == 'V') {
-      int map = opcode == VEX2 ? 1 : get(code, at) & (opcode == VEX3 ? 0x1f : 0x07);
-      at += vectorPrefixBytes(opcode);
-      form = vectorForm(map, get(code, at++));
+      int map = opcode == VEX2 ? 1 : byteAt(code, offset) & (opcode == VEX3 ? 0x1f : 0x07);
+      offset += vectorPrefixBytes(opcode);
+      form = vectorForm(map, byteAt(code, offset++));
     }
-    int rest = operandLength(code, at, form, opcode, operandBytes);
-    return rest < 0 || at + rest > Math.min(code.length, start + MAX_BYTES) ? 0 : at + rest - start;
+    int trailingBytes = operandLength(code, offset, form, opcode, operandBytes);
+    return trailingBytes < 0 || offset + trailingBytes > Math.min(code.length, start + MAX_BYTES)
+        ? 0
+        : offset + trailingBytes - start;
   }
 
   /** Returns the number of prefixes of the valid instruction at the start of {@code code}. */
   static int opcodeIndex(byte[] code) {
-    int at = 0;
-    while ("pr".indexOf(ONE_BYTE.charAt(get(code, at))) >= 0) {
-      at++;
+    int offset = 0;
+    while ("pr".indexOf(ONE_BYTE_OPCODES.charAt(byteAt(code, offset))) >= 0) {
+      offset++;
     }
-    return at;
+    return offset;
   }
 
   /** Returns the index of the ModRM byte of a valid instruction, or 0 if it has none. */
   static int modRmIndex(byte[] code) {
-    int at = opcodeIndex(code);
-    int opcode = get(code, at++);
-    char form = ONE_BYTE.charAt(opcode);
+    int offset = opcodeIndex(code);
+    int opcode = byteAt(code, offset++);
+    char form = ONE_BYTE_OPCODES.charAt(opcode);
     if (form == 'V') {
-      at += vectorPrefixBytes(opcode);
-      return length(code, 0) > at + 1 ? at + 1 : 0;
+      offset += vectorPrefixBytes(opcode);
+      return length(code, 0) > offset + 1 ? offset + 1 : 0;
     }
     if (form == '2') {
-      form = TWO_BYTES.charAt(get(code, at++));
+      form = TWO_BYTE_OPCODES.charAt(byteAt(code, offset++));
     }
-    return form == '8' || form == 'A' ? at + 1 : "mBZf".indexOf(form) >= 0 ? at : 0;
+    return form == '8' || form == 'A' ? offset + 1 : "mBZf".indexOf(form) >= 0 ? offset : 0;
   }
 
   /**
@@ -103,25 +107,26 @@ final class InstructionDecoder {
    * pointer, and 64 bytes at a 64-bit ModRM address that is not relative to GS.
    */
   static boolean writesOnlyOperandAndStack(byte[] code) {
-    int at = opcodeIndex(code);
+    int offset = opcodeIndex(code);
     int modRm = modRmIndex(code);
-    for (int i = 0; i < at; i++) {
-      if (get(code, i) == GS_PREFIX || (get(code, i) == ADDRESS_SIZE && modRm > 0)) {
+    for (int i = 0; i < offset; i++) {
+      if (byteAt(code, i) == GS_PREFIX || (byteAt(code, i) == ADDRESS_SIZE && modRm > 0)) {
         return false;
       }
     }
-    return switch (get(code, at)) {
-      case VEX2, VEX3 -> modRm == 0 || get(code, modRm - 1) != 0xf7; // VMASKMOVDQU
+    return switch (byteAt(code, offset)) {
+      case VEX2, VEX3 -> modRm == 0 || byteAt(code, modRm - 1) != 0xf7; // VMASKMOVDQU
       case EVEX -> // Scatters, and the extended registers of APX
-          (get(code, at + 4) & 0xfc) != 0xa0 && (get(code, at + 1) & 8) == 0;
-      case 0xd9, 0xdd -> get(code, modRm) >= 0xc0 || (get(code, modRm) & 0x38) != 0x30; // FSAVE
+          (byteAt(code, offset + 4) & 0xfc) != 0xa0 && (byteAt(code, offset + 1) & 8) == 0;
+      case 0xd9, 0xdd ->
+          byteAt(code, modRm) >= 0xc0 || (byteAt(code, modRm) & 0x38) != 0x30; // FSAVE
       case 0xa2, 0xa3, 0xa4, 0xa5, 0xaa, 0xab -> false; // MOV to an offset, MOVS, STOS
       case 0x9c, 0x9d, 0xcc, 0xcd -> false; // PUSHF, POPF, INT
       case 0x0f ->
-          switch (get(code, at + 1)) {
+          switch (byteAt(code, offset + 1)) {
             case 0x01, 0x05, 0xf7 -> false; // The system group, SYSCALL, MASKMOVQ
-            case 0xc7 -> (get(code, modRm) & 0x38) == 0x08; // Only CMPXCHG16B
-            case 0xab, 0xb3, 0xbb, 0xae -> get(code, modRm) >= 0xc0; // BTS, BTR, BTC, XSAVE
+            case 0xc7 -> (byteAt(code, modRm) & 0x38) == 0x08; // Only CMPXCHG16B
+            case 0xab, 0xb3, 0xbb, 0xae -> byteAt(code, modRm) >= 0xc0; // BTS, BTR, BTC, XSAVE
             default -> true;
           };
       default -> true;
@@ -130,11 +135,13 @@ final class InstructionDecoder {
 
   /** Returns the bits X and B that extend the registers of an address, as a REX prefix has them. */
   static int addressExtensions(byte[] code) {
-    int at = opcodeIndex(code);
-    if (get(code, at) == VEX3 || get(code, at) == EVEX) {
-      return ~get(code, at + 1) >> 5 & 3;
+    int offset = opcodeIndex(code);
+    if (byteAt(code, offset) == VEX3 || byteAt(code, offset) == EVEX) {
+      return ~byteAt(code, offset + 1) >> 5 & 3;
     }
-    return at > 0 && ONE_BYTE.charAt(get(code, at - 1)) == 'r' ? get(code, at - 1) & 3 : 0;
+    return offset > 0 && ONE_BYTE_OPCODES.charAt(byteAt(code, offset - 1)) == 'r'
+        ? byteAt(code, offset - 1) & 3
+        : 0;
   }
 
   /** Returns how many bytes of a VEX or EVEX prefix follow its first byte, {@code opcode}. */
@@ -144,7 +151,7 @@ final class InstructionDecoder {
 
   private static char vectorForm(int map, int opcode) {
     return switch (map) {
-      case 1 -> opcode == 0x77 ? '.' : TWO_BYTES.charAt(opcode) == 'B' ? 'B' : 'm';
+      case 1 -> opcode == 0x77 ? '.' : TWO_BYTE_OPCODES.charAt(opcode) == 'B' ? 'B' : 'm';
       case 2, 5, 6 -> 'm';
       case 3 -> 'B';
       default -> 'x';
@@ -152,7 +159,8 @@ final class InstructionDecoder {
   }
 
   /** Returns the number of bytes that follow an opcode, or -1 if it is invalid. */
-  private static int operandLength(byte[] code, int at, char form, int opcode, int operandBytes) {
+  private static int operandLength(
+      byte[] code, int offset, char form, int opcode, int operandBytes) {
     int immediateBytes = Math.min(operandBytes, 4);
     return switch (form) {
       case '.' -> 0;
@@ -162,28 +170,28 @@ final class InstructionDecoder {
       case 'v' -> operandBytes;
       case 'd' -> 4;
       case 'o' -> 8;
-      case 'm' -> modRmLength(code, at);
-      case 'B' -> modRmLength(code, at) + 1;
-      case 'Z' -> modRmLength(code, at) + immediateBytes;
+      case 'm' -> modRmLength(code, offset);
+      case 'B' -> modRmLength(code, offset) + 1;
+      case 'Z' -> modRmLength(code, offset) + immediateBytes;
       case 'f' ->
-          modRmLength(code, at)
-              + ((get(code, at) & 0x30) != 0 ? 0 : opcode == 0xf6 ? 1 : immediateBytes);
+          modRmLength(code, offset)
+              + ((byteAt(code, offset) & 0x30) != 0 ? 0 : opcode == 0xf6 ? 1 : immediateBytes);
       default -> -1;
     };
   }
 
   /** Returns the length of a ModRM byte with its SIB byte and displacement. */
-  private static int modRmLength(byte[] code, int at) {
-    int mod = get(code, at) >> 6;
-    int rm = get(code, at) & 7;
+  private static int modRmLength(byte[] code, int offset) {
+    int mod = byteAt(code, offset) >> 6;
+    int rm = byteAt(code, offset) & 7;
     if (mod == 3) {
       return 1;
     }
-    int base = rm == 4 ? get(code, at + 1) & 7 : rm;
+    int base = rm == 4 ? byteAt(code, offset + 1) & 7 : rm;
     return (rm == 4 ? 2 : 1) + (mod == 1 ? 1 : mod == 2 || base == 5 ? 4 : 0);
   }
 
-  private static int get(byte[] code, int at) {
-    return at < code.length ? code[at] & 0xff : 0;
+  private static int byteAt(byte[] code, int offset) {
+    return offset < code.length ? code[offset] & 0xff : 0;
   }
 }

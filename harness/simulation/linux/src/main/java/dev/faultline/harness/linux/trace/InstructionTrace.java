@@ -31,7 +31,7 @@ final class InstructionTrace {
   private final List<long[]> states = new ArrayList<>();
 
   /** The first contents of each aligned block that a step may have written, by address. */
-  private final Map<Long, byte[]> blocks = new LinkedHashMap<>();
+  private final Map<Long, byte[]> originalBlocks = new LinkedHashMap<>();
 
   /**
    * Starts a trace of a thread that is stopped outside a system call, and does not block SIGTRAP.
@@ -39,7 +39,7 @@ final class InstructionTrace {
   InstructionTrace(Tracee tracee) {
     this.tracee = tracee;
     this.firstExtendedRegisters = tracee.extendedRegisters();
-    states.add(state());
+    states.add(readState());
   }
 
   /** Returns the general registers at the start and after each step. */
@@ -47,7 +47,7 @@ final class InstructionTrace {
     return states;
   }
 
-  long[] last() {
+  long[] lastState() {
     return states.getLast();
   }
 
@@ -56,21 +56,21 @@ final class InstructionTrace {
    * 0 without executing it if its effects cannot be recorded, as those of a system call.
    */
   int step() {
-    int stop = recordOperands(last()) ? tracee.resume(Tracee.Until.STEP, 0) : 0;
+    int stop = recordOperands(lastState()) ? tracee.resume(Tracee.Until.STEP, 0) : 0;
     if (stop == SIGTRAP) {
-      states.add(state());
+      states.add(readState());
     }
     return stop;
   }
 
   /** Returns whether all registers and memory are as they were before the first step. */
   boolean isBackAtStart() {
-    return Arrays.equals(last(), states.getFirst())
+    return Arrays.equals(lastState(), states.getFirst())
         && isMemoryUnchanged()
         && Arrays.equals(tracee.extendedRegisters(), firstExtendedRegisters);
   }
 
-  private long[] state() {
+  private long[] readState() {
     tracee.readRegisters();
     long[] state = tracee.cachedRegisters();
     state[EFLAGS] &= ~DEBUG_FLAGS;
@@ -126,8 +126,8 @@ final class InstructionTrace {
   }
 
   private void record(long address) {
-    blocks.computeIfAbsent(address & -OPERAND_BYTES, this::readBlock);
-    blocks.computeIfAbsent((address + OPERAND_BYTES - 1) & -OPERAND_BYTES, this::readBlock);
+    originalBlocks.computeIfAbsent(address & -OPERAND_BYTES, this::readBlock);
+    originalBlocks.computeIfAbsent((address + OPERAND_BYTES - 1) & -OPERAND_BYTES, this::readBlock);
   }
 
   /** Returns zeros if the block is not mapped. */
@@ -138,7 +138,7 @@ final class InstructionTrace {
   }
 
   private boolean isMemoryUnchanged() {
-    return blocks.entrySet().stream()
+    return originalBlocks.entrySet().stream()
         .allMatch(each -> Arrays.equals(readBlock(each.getKey()), each.getValue()));
   }
 }

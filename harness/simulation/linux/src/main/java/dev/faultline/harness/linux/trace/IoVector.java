@@ -55,15 +55,15 @@ public record IoVector(List<Part> parts) {
       return call.read(only.address + skip, (int) Math.min(only.length - skip, maxBytes));
     }
     byte[] data = new byte[(int) Math.min(size() - skip, maxBytes)];
-    int done = 0;
-    long left = skip;
+    int copied = 0;
+    long toSkip = skip;
     for (Part part : parts) {
-      long from = Math.min(left, part.length);
-      left -= from;
-      int count = (int) Math.min(part.length - from, data.length - done);
+      long from = Math.min(toSkip, part.length);
+      toSkip -= from;
+      int count = (int) Math.min(part.length - from, data.length - copied);
       if (count > 0) {
-        System.arraycopy(call.read(part.address + from, count), 0, data, done, count);
-        done += count;
+        System.arraycopy(call.read(part.address + from, count), 0, data, copied, count);
+        copied += count;
       }
     }
     return data;
@@ -74,15 +74,15 @@ public record IoVector(List<Part> parts) {
    */
   public void scatter(StoppedThread call, long skip, byte[] data, int count)
       throws BadAddressException {
-    int done = 0;
-    long left = skip;
+    int copied = 0;
+    long toSkip = skip;
     for (Part part : parts) {
-      long from = Math.min(left, part.length);
-      left -= from;
-      int length = (int) Math.min(part.length - from, count - done);
+      long from = Math.min(toSkip, part.length);
+      toSkip -= from;
+      int length = (int) Math.min(part.length - from, count - copied);
       if (length > 0) {
-        call.write(part.address + from, Arrays.copyOfRange(data, done, done + length));
-        done += length;
+        call.write(part.address + from, Arrays.copyOfRange(data, copied, copied + length));
+        copied += length;
       }
     }
   }

@@ -47,7 +47,7 @@ public final class RdrandScanner {
   private RdrandScanner() {}
 
   /** Returns the file offset of each instruction's {@code 0F} byte. Only ELF files have any. */
-  public static List<Long> inFile(Path file) throws IOException {
+  public static List<Long> findInFile(Path file) throws IOException {
     List<Long> offsets = new ArrayList<>();
     try (FileChannel channel = FileChannel.open(file)) {
       ByteBuffer header = read(channel, 0, SIZEOF_ELF64_EHDR);
@@ -57,11 +57,11 @@ public final class RdrandScanner {
       // Sections are more exact: an executable segment can also hold the constants.
       boolean hasSections = header.getChar(E_SHNUM) > 0;
       for (long i = 0; i < header.getChar(hasSections ? E_SHNUM : E_PHNUM); i++) {
-        long at =
+        long offset =
             hasSections
                 ? header.getLong(E_SHOFF) + i * SIZEOF_ELF64_SHDR
                 : header.getLong(E_PHOFF) + i * header.getChar(E_PHENTSIZE);
-        ByteBuffer entry = read(channel, at, SIZEOF_ELF64_SHDR);
+        ByteBuffer entry = read(channel, offset, SIZEOF_ELF64_SHDR);
         boolean isCode =
             hasSections
                 ? (entry.getLong(SH_FLAGS) & SHF_EXECINSTR) != 0
@@ -69,7 +69,8 @@ public final class RdrandScanner {
         long start = entry.getLong(hasSections ? SH_OFFSET : P_OFFSET);
         long size = entry.getLong(hasSections ? SH_SIZE : P_FILESZ);
         if (isCode && size > 0 && size <= Math.min(channel.size(), Integer.MAX_VALUE)) {
-          in(read(channel, start, (int) size).array()).forEach(index -> offsets.add(start + index));
+          findInCode(read(channel, start, (int) size).array())
+              .forEach(index -> offsets.add(start + index));
         }
       }
     }
@@ -89,7 +90,7 @@ public final class RdrandScanner {
   }
 
   /** Returns the index of each instruction's {@code 0F} byte. */
-  public static List<Integer> in(byte[] code) {
+  public static List<Integer> findInCode(byte[] code) {
     List<Integer> found = new ArrayList<>();
     for (int i = 1; i < code.length - 1; i++) {
       if (code[i] == OPCODE
@@ -106,15 +107,15 @@ public final class RdrandScanner {
     // The earliest start from which valid code leads to the match has had longest to fall into
     // step.
     for (int start = Math.max(0, match - CONTEXT_BYTES); start <= match; start++) {
-      int at = start;
-      int length = InstructionDecoder.length(code, at);
-      while (length > 0 && at + length <= match) {
-        at += length;
-        length = InstructionDecoder.length(code, at);
+      int offset = start;
+      int length = InstructionDecoder.length(code, offset);
+      while (length > 0 && offset + length <= match) {
+        offset += length;
+        length = InstructionDecoder.length(code, offset);
       }
       if (length > 0) {
-        return match == at + prefixLength(code, at)
-            && (start == 0 || validEnd(code, at) - start >= MIN_VALID_BYTES);
+        return match == offset + prefixLength(code, offset)
+            && (start == 0 || validEnd(code, offset) - start >= MIN_VALID_BYTES);
       }
     }
     return false;
@@ -129,11 +130,12 @@ public final class RdrandScanner {
   }
 
   private static int validEnd(byte[] code, int start) {
-    int at = start;
+    int offset = start;
     for (int length;
-        at - start < CONTEXT_BYTES && (length = InstructionDecoder.length(code, at)) > 0; ) {
-      at += length;
+        offset - start < CONTEXT_BYTES
+            && (length = InstructionDecoder.length(code, offset)) > 0; ) {
+      offset += length;
     }
-    return at;
+    return offset;
   }
 }

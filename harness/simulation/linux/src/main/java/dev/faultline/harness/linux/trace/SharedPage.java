@@ -24,20 +24,20 @@ import java.util.HexFormat;
 public final class SharedPage implements AutoCloseable {
 
   /** The address of the code in every program, below all of the program's own mappings. */
-  public static final long CODE = 0x100000;
+  public static final long CODE_ADDRESS = 0x100000;
 
   public static final int CODE_BYTES = 4096;
 
   /** The address of an empty C string in every program. */
-  public static final long EMPTY_STRING = CODE + CODE_BYTES - 1;
+  public static final long EMPTY_STRING = CODE_ADDRESS + CODE_BYTES - 1;
 
   /** The address of the node's data area in every program. */
-  public static final long DATA = CODE + CODE_BYTES;
+  public static final long DATA_ADDRESS = CODE_ADDRESS + CODE_BYTES;
 
   public static final int DATA_BYTES = 1 << 17;
 
   /** The offset in the data area of the scratch memory for injected system calls. */
-  public static final int SCRATCH = 4096;
+  public static final int SCRATCH_OFFSET = 4096;
 
   public static final int SCRATCH_BYTES = 7 * 4096;
 
@@ -59,7 +59,7 @@ public final class SharedPage implements AutoCloseable {
   static final int GO_FUTEX = 0xf0;
   static final int GO_CALL = 0x130;
 
-  private static final byte[] FUNCTIONS =
+  private static final byte[] MACHINE_CODE =
       HexFormat.of()
           .parseHex(
               "89ff83ff07773eb8f30000000fa3f8733441b80010100041ff404841f74048ff030000742049"
@@ -82,21 +82,21 @@ public final class SharedPage implements AutoCloseable {
    * The offset of the nanoseconds that fast-path operations have consumed in this slice. The value
    * of each clock at the start of the slice follows, indexed by clock id.
    */
-  private static final int ELAPSED = 0;
+  private static final int ELAPSED_OFFSET = 0;
 
   private static final int CLOCK_COUNT = 8;
 
   /**
-   * The offset of the number of queued futex wakes. Each entry at {@link #WAKES} holds an address
-   * and a waiter count.
+   * The offset of the number of queued futex wakes. Each entry at {@link #WAKE_QUEUE_OFFSET} holds
+   * an address and a waiter count.
    */
-  private static final int WAKE_COUNT = 80;
+  private static final int WAKE_COUNT_OFFSET = 80;
 
-  private static final int WAKES = 1024;
+  private static final int WAKE_QUEUE_OFFSET = 1024;
   private static final int WAKE_BYTES = 16;
 
   /** The offset of an epoll descriptor that is known to have no ready events. */
-  private static final int IDLE_EPOLL = 88;
+  private static final int IDLE_EPOLL_OFFSET = 88;
 
   private final Path file;
   private final Arena arena = Arena.ofShared();
@@ -130,9 +130,9 @@ public final class SharedPage implements AutoCloseable {
     }
   }
 
-  /** Returns the machine code that is mapped at {@link #CODE}. */
-  public static byte[] functions() {
-    return FUNCTIONS.clone();
+  /** Returns the machine code that is mapped at {@link #CODE_ADDRESS}. */
+  public static byte[] machineCode() {
+    return MACHINE_CODE.clone();
   }
 
   public Path file() {
@@ -157,8 +157,8 @@ public final class SharedPage implements AutoCloseable {
     for (int clock = 0; clock < CLOCK_COUNT; clock++) {
       clocks[1 + clock] = Time.isRealtime(clock) ? wallNanos : monotonicNanos;
     }
-    MemorySegment.copy(clocks, 0, slots[slot], JAVA_LONG, ELAPSED, clocks.length);
-    slots[slot].set(JAVA_INT, IDLE_EPOLL, idleEpollFd);
+    MemorySegment.copy(clocks, 0, slots[slot], JAVA_LONG, ELAPSED_OFFSET, clocks.length);
+    slots[slot].set(JAVA_INT, IDLE_EPOLL_OFFSET, idleEpollFd);
   }
 
   /** Returns the data area of a slot. */
@@ -170,21 +170,23 @@ public final class SharedPage implements AutoCloseable {
    * Returns the virtual time that fast-path operations, such as clock reads, used in this slice.
    */
   public long elapsedNanos(int slot) {
-    return slots[slot].get(JAVA_LONG, ELAPSED);
+    return slots[slot].get(JAVA_LONG, ELAPSED_OFFSET);
   }
 
   /** Receives the futex wakes that a Go program queued during a slice. */
-  public interface Wakes {
+  public interface FutexWakeHandler {
     void wake(long address, int maxWoken);
   }
 
-  public void takeWakes(int slot, Wakes to) {
+  public void drainFutexWakes(int slot, FutexWakeHandler handler) {
     MemorySegment data = slots[slot];
-    int count = data.get(JAVA_INT, WAKE_COUNT);
+    int count = data.get(JAVA_INT, WAKE_COUNT_OFFSET);
     if (count > 0) {
-      data.set(JAVA_INT, WAKE_COUNT, 0);
-      for (long at = WAKES; at < WAKES + (long) count * WAKE_BYTES; at += WAKE_BYTES) {
-        to.wake(data.get(JAVA_LONG, at), data.get(JAVA_INT, at + Long.BYTES));
+      data.set(JAVA_INT, WAKE_COUNT_OFFSET, 0);
+      for (long offset = WAKE_QUEUE_OFFSET;
+          offset < WAKE_QUEUE_OFFSET + (long) count * WAKE_BYTES;
+          offset += WAKE_BYTES) {
+        handler.wake(data.get(JAVA_LONG, offset), data.get(JAVA_INT, offset + Long.BYTES));
       }
     }
   }

@@ -43,7 +43,7 @@ public final class SpinDetector {
       Comparator.<long[]>comparingLong(state -> -state[RSP]).thenComparingLong(state -> state[RIP]);
 
   /** The addresses at which loops that change only memory have been preempted. */
-  private final Set<Long> busyPoints = new LinkedHashSet<>();
+  private final Set<Long> busyLoopAddresses = new LinkedHashSet<>();
 
   /**
    * Examines a thread that is stopped outside a system call.
@@ -72,14 +72,15 @@ public final class SpinDetector {
   }
 
   /** Returns whether {@link #examine} recognizes the loop that was preempted at {@code address}. */
-  public boolean recognizes(long address) {
-    return busyPoints.contains(address);
+  public boolean isKnownBusyLoop(long address) {
+    return busyLoopAddresses.contains(address);
   }
 
   private int findLoop(InstructionTrace trace, int maxSteps) {
-    long[] atBusyPoint = null;
+    long[] stateAtBusyLoop = null;
     for (int i = 0; i < maxSteps; i++) {
-      atBusyPoint = recognizes(trace.last()[RIP]) ? trace.last() : atBusyPoint;
+      stateAtBusyLoop =
+          isKnownBusyLoop(trace.lastState()[RIP]) ? trace.lastState() : stateAtBusyLoop;
       int stop = trace.step();
       if (stop != SIGTRAP) {
         return stop;
@@ -87,7 +88,7 @@ public final class SpinDetector {
       if (trace.isBackAtStart()) {
         return advanceSpinLoop(trace);
       }
-      if (Arrays.equals(trace.last(), atBusyPoint)) {
+      if (Arrays.equals(trace.lastState(), stateAtBusyLoop)) {
         return BUSY;
       }
     }
@@ -104,7 +105,7 @@ public final class SpinDetector {
       return UNPROVEN;
     }
     int stop = SIGTRAP;
-    while (stop == SIGTRAP && !Arrays.equals(trace.last(), counts.firstKey())) {
+    while (stop == SIGTRAP && !Arrays.equals(trace.lastState(), counts.firstKey())) {
       stop = trace.step();
     }
     return stop == SIGTRAP ? SPINNING : stop;
@@ -118,9 +119,9 @@ public final class SpinDetector {
       if (stop != SIGTRAP) {
         return stop == UNPROVEN ? BUSY : stop;
       }
-      if (OUTERMOST_FIRST.compare(trace.last(), target) == 0) {
-        if (Arrays.equals(trace.last(), target)) {
-          busyPoints.add(target[RIP]);
+      if (OUTERMOST_FIRST.compare(trace.lastState(), target) == 0) {
+        if (Arrays.equals(trace.lastState(), target)) {
+          busyLoopAddresses.add(target[RIP]);
         }
         break;
       }

@@ -25,7 +25,7 @@ public interface StoppedThread {
    * Executes another system call in the calling thread, on the real kernel. That call must not
    * block. Returns its result or a negated errno.
    */
-  long inject(SystemCall other, long... arguments);
+  long inject(SystemCall syscall, long... arguments);
 
   /**
    * Returns the address of {@code length} bytes of scratch memory in the program, for the arguments

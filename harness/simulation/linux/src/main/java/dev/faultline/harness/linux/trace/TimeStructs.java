@@ -50,14 +50,14 @@ public final class TimeStructs {
   }
 
   public static byte[] timespec(long nanos) {
-    return pair(nanos / SECOND_NANOS, nanos % SECOND_NANOS);
+    return encode(nanos / SECOND_NANOS, nanos % SECOND_NANOS);
   }
 
   public static byte[] timeval(long nanos) {
-    return pair(nanos / SECOND_NANOS, nanos % SECOND_NANOS / MICRO_NANOS);
+    return encode(nanos / SECOND_NANOS, nanos % SECOND_NANOS / MICRO_NANOS);
   }
 
-  private static byte[] pair(long seconds, long fraction) {
+  private static byte[] encode(long seconds, long fraction) {
     return ByteBuffer.allocate(SIZEOF_TIMESPEC)
         .order(ByteOrder.LITTLE_ENDIAN)
         .putLong(seconds)

@@ -67,13 +67,15 @@ import java.util.Arrays;
  */
 public final class Tracee {
 
-  private static final int REGISTERS = SIZEOF_USER_REGS_STRUCT / Long.BYTES;
+  private static final int REGISTER_COUNT = SIZEOF_USER_REGS_STRUCT / Long.BYTES;
 
   /** The registers that hold the six arguments of a system call. See syscall(2). */
-  private static final int[] ARGUMENTS = {RDI, RSI, RDX, R10, R8, R9};
+  private static final int[] ARGUMENT_REGISTERS = {RDI, RSI, RDX, R10, R8, R9};
 
   /** The words of {@code struct user_regs_struct}, in the order of the registers' encoding. */
-  private static final int[] ENCODED = {10, 11, 12, 5, 19, 4, 13, 14, 9, 8, 7, 6, 3, 2, 1, 0};
+  private static final int[] REGISTER_BY_ENCODING = {
+    10, 11, 12, 5, 19, 4, 13, 14, 9, 8, 7, 6, 3, 2, 1, 0
+  };
 
   /** How far a resumed thread runs. */
   public enum Until {
@@ -115,11 +117,11 @@ public final class Tracee {
 
   private static final int MAX_XSAVE_BYTES = 1 << 14;
 
-  private final CLibrary library;
+  private final CLibrary libc;
   private int tid;
 
   /** The cached registers, which ptrace reads and writes through {@link #kernelRegisters}. */
-  private final long[] registers = new long[REGISTERS];
+  private final long[] registers = new long[REGISTER_COUNT];
 
   private final MemorySegment kernelRegisters;
 
@@ -140,12 +142,12 @@ public final class Tracee {
 
   private final MemorySegment kernelVectors;
 
-  public Tracee(CLibrary library, int tid) {
-    this.library = library;
+  public Tracee(CLibrary libc, int tid) {
+    this.libc = libc;
     this.tid = tid;
-    this.kernelRegisters = library.arena().allocate(REGISTERS * (long) Long.BYTES, Long.BYTES);
-    this.result = library.arena().allocate(SIZEOF_SIGINFO, Long.BYTES);
-    this.kernelVectors = library.arena().allocate(vectors.length * (long) Long.BYTES, Long.BYTES);
+    this.kernelRegisters = libc.arena().allocate(REGISTER_COUNT * (long) Long.BYTES, Long.BYTES);
+    this.result = libc.arena().allocate(SIZEOF_SIGINFO, Long.BYTES);
+    this.kernelVectors = libc.arena().allocate(vectors.length * (long) Long.BYTES, Long.BYTES);
   }
 
   /** Returns the thread id on the host. */
@@ -159,7 +161,7 @@ public final class Tracee {
   }
 
   private long ptrace(int request, long data) {
-    return library.call(SystemCall.PTRACE, request, tid, 0, data, 0, 0);
+    return libc.call(SystemCall.PTRACE, request, tid, 0, data, 0, 0);
   }
 
   private void ptraceOrThrow(int request, long data) {
@@ -202,12 +204,14 @@ public final class Tracee {
   }
 
   private int await(int options) {
-    long found;
+    long waitResult;
     do {
-      found = library.call(SystemCall.WAIT4, tid, result.address(), options, 0, 0, 0);
-    } while (found == -Errno.EINTR);
+      waitResult = libc.call(SystemCall.WAIT4, tid, result.address(), options, 0, 0, 0);
+    } while (waitResult == -Errno.EINTR);
     int status = result.get(JAVA_INT, 0);
-    return found == 0 ? 0 : found == tid && (status & 0xff) == W_STOPPED ? status >>> 8 : -1;
+    return waitResult == 0
+        ? 0
+        : waitResult == tid && (status & 0xff) == W_STOPPED ? status >>> 8 : -1;
   }
 
   /** Resumes the thread through all stops until it has exited. */
@@ -234,15 +238,14 @@ public final class Tracee {
   /** Returns the address of the thread's robust futex list, or 0. See get_robust_list(2). */
   public long robustList() {
     long error =
-        library.call(
-            SystemCall.GET_ROBUST_LIST, tid, result.address(), result.address() + Long.BYTES);
+        libc.call(SystemCall.GET_ROBUST_LIST, tid, result.address(), result.address() + Long.BYTES);
     return error < 0 ? 0 : result.get(JAVA_LONG, 0);
   }
 
   /** Returns the thread's signal mask. Bit 0 stands for signal 1. */
   public long blockedSignals() {
     long error =
-        library.call(SystemCall.PTRACE, PTRACE_GETSIGMASK, tid, Long.BYTES, result.address(), 0, 0);
+        libc.call(SystemCall.PTRACE, PTRACE_GETSIGMASK, tid, Long.BYTES, result.address(), 0, 0);
     return error < 0 ? 0 : result.get(JAVA_LONG, 0);
   }
 
@@ -263,32 +266,28 @@ public final class Tracee {
    * number}.
    */
   public static int registerIndex(int number) {
-    return ENCODED[number];
+    return REGISTER_BY_ENCODING[number];
   }
 
   public void readRegisters() {
     ptraceOrThrow(PTRACE_GETREGS, kernelRegisters.address());
-    MemorySegment.copy(kernelRegisters, JAVA_LONG, 0, registers, 0, REGISTERS);
+    MemorySegment.copy(kernelRegisters, JAVA_LONG, 0, registers, 0, REGISTER_COUNT);
   }
 
   /** Returns the x87 and SSE registers, as a {@code struct user_fpregs_struct}. */
   public byte[] floatingPointRegisters() {
     MemorySegment buffer =
-        library
-            .buffer(SIZEOF_USER_FPREGS_STRUCT)
-            .asSlice(0, SIZEOF_USER_FPREGS_STRUCT)
-            .fill((byte) 0);
+        libc.buffer(SIZEOF_USER_FPREGS_STRUCT).asSlice(0, SIZEOF_USER_FPREGS_STRUCT).fill((byte) 0);
     ptrace(PTRACE_GETFPREGS, buffer.address());
     return buffer.toArray(JAVA_BYTE);
   }
 
   /** Returns the x87, SSE and AVX registers as an XSAVE area, with its header zeroed. */
   byte[] extendedRegisters() {
-    MemorySegment buffer =
-        library.buffer(MAX_XSAVE_BYTES).asSlice(0, MAX_XSAVE_BYTES).fill((byte) 0);
+    MemorySegment buffer = libc.buffer(MAX_XSAVE_BYTES).asSlice(0, MAX_XSAVE_BYTES).fill((byte) 0);
     kernelVectors.set(JAVA_LONG, 0, buffer.address());
     kernelVectors.set(JAVA_LONG, Long.BYTES, MAX_XSAVE_BYTES);
-    if (library.call(
+    if (libc.call(
             SystemCall.PTRACE, PTRACE_GETREGSET, tid, NT_X86_XSTATE, kernelVectors.address(), 0, 0)
         < 0) {
       return floatingPointRegisters(); // The processor has no XSAVE, and so no AVX.
@@ -298,7 +297,7 @@ public final class Tracee {
   }
 
   public void writeRegisters() {
-    MemorySegment.copy(registers, 0, kernelRegisters, JAVA_LONG, 0, REGISTERS);
+    MemorySegment.copy(registers, 0, kernelRegisters, JAVA_LONG, 0, REGISTER_COUNT);
     ptraceOrThrow(PTRACE_SETREGS, kernelRegisters.address());
   }
 
@@ -323,7 +322,7 @@ public final class Tracee {
   }
 
   public long argument(int index) {
-    return get(ARGUMENTS[index]);
+    return get(ARGUMENT_REGISTERS[index]);
   }
 
   /**
@@ -333,7 +332,7 @@ public final class Tracee {
    * them.
    */
   public long inject(boolean isBeforeCall, SystemCall call, long... arguments) {
-    long[] before = registers.clone();
+    long[] savedRegisters = registers.clone();
     if (isBeforeCall) {
       set(ORIG_RAX, call.number());
     } else {
@@ -342,7 +341,7 @@ public final class Tracee {
       set(ORIG_RAX, -1);
     }
     for (int i = 0; i < arguments.length; i++) {
-      set(ARGUMENTS[i], arguments[i]);
+      set(ARGUMENT_REGISTERS[i], arguments[i]);
     }
     writeRegisters();
     if (!isBeforeCall) {
@@ -355,7 +354,7 @@ public final class Tracee {
     }
     readRegisters();
     long returned = get(RAX);
-    System.arraycopy(before, 0, registers, 0, REGISTERS);
+    System.arraycopy(savedRegisters, 0, registers, 0, REGISTER_COUNT);
     return returned;
   }
 
@@ -379,7 +378,7 @@ public final class Tracee {
 
   void setSignalMask(long signals) {
     result.set(JAVA_LONG, 0, signals);
-    library.call(SystemCall.PTRACE, PTRACE_SETSIGMASK, tid, Long.BYTES, result.address(), 0, 0);
+    libc.call(SystemCall.PTRACE, PTRACE_SETSIGMASK, tid, Long.BYTES, result.address(), 0, 0);
   }
 
   // Memory.
@@ -394,17 +393,18 @@ public final class Tracee {
 
   /** Reads up to {@code data.length} bytes. Returns the number read, or a negated errno. */
   public int readSome(long address, byte[] data) {
-    MemorySegment own = library.buffer(data.length);
-    int count = (int) transfer(SystemCall.PROCESS_VM_READV, own, address, data.length);
-    MemorySegment.copy(own, JAVA_BYTE, 0, data, 0, Math.max(count, 0));
+    MemorySegment localBuffer = libc.buffer(data.length);
+    int count = (int) transfer(SystemCall.PROCESS_VM_READV, localBuffer, address, data.length);
+    MemorySegment.copy(localBuffer, JAVA_BYTE, 0, data, 0, Math.max(count, 0));
     return count;
   }
 
   public void write(long address, byte[] data) throws BadAddressException {
     if (data.length > 0) {
-      MemorySegment own = library.buffer(data.length);
-      MemorySegment.copy(data, 0, own, JAVA_BYTE, 0, data.length);
-      if (transfer(SystemCall.PROCESS_VM_WRITEV, own, address, data.length) != data.length) {
+      MemorySegment localBuffer = libc.buffer(data.length);
+      MemorySegment.copy(data, 0, localBuffer, JAVA_BYTE, 0, data.length);
+      if (transfer(SystemCall.PROCESS_VM_WRITEV, localBuffer, address, data.length)
+          != data.length) {
         throw new BadAddressException(address);
       }
     }
@@ -412,32 +412,31 @@ public final class Tracee {
 
   /** Writes {@code code} with PTRACE_POKETEXT, which also works on read-only pages. */
   public void patch(long address, byte[] code) {
-    byte[] whole = Arrays.copyOf(code, (code.length + Long.BYTES - 1) / Long.BYTES * Long.BYTES);
-    if (whole.length > code.length) { // Preserve the rest of the last word.
-      long last = address + whole.length - Long.BYTES;
-      library.call(SystemCall.PTRACE, PTRACE_PEEKTEXT, tid, last, result.address(), 0, 0);
-      for (int i = code.length; i < whole.length; i++) {
-        whole[i] = result.get(JAVA_BYTE, i + Long.BYTES - whole.length);
+    byte[] padded = Arrays.copyOf(code, (code.length + Long.BYTES - 1) / Long.BYTES * Long.BYTES);
+    if (padded.length > code.length) { // Preserve the rest of the last word.
+      long last = address + padded.length - Long.BYTES;
+      libc.call(SystemCall.PTRACE, PTRACE_PEEKTEXT, tid, last, result.address(), 0, 0);
+      for (int i = code.length; i < padded.length; i++) {
+        padded[i] = result.get(JAVA_BYTE, i + Long.BYTES - padded.length);
       }
     }
-    ByteBuffer words = ByteBuffer.wrap(whole).order(ByteOrder.LITTLE_ENDIAN);
-    for (int i = 0; i < whole.length; i += Long.BYTES) {
+    ByteBuffer words = ByteBuffer.wrap(padded).order(ByteOrder.LITTLE_ENDIAN);
+    for (int i = 0; i < padded.length; i += Long.BYTES) {
       long error =
-          library.call(
-              SystemCall.PTRACE, PTRACE_POKETEXT, tid, address + i, words.getLong(i), 0, 0);
+          libc.call(SystemCall.PTRACE, PTRACE_POKETEXT, tid, address + i, words.getLong(i), 0, 0);
       if (error < 0) {
         throw new IllegalStateException("cannot patch the code of a program: errno " + -error);
       }
     }
   }
 
-  private long transfer(SystemCall call, MemorySegment own, long address, long length) {
-    vectors[0] = own.address();
+  private long transfer(SystemCall call, MemorySegment localBuffer, long address, long length) {
+    vectors[0] = localBuffer.address();
     vectors[1] = length;
     vectors[2] = address;
     vectors[3] = length;
     MemorySegment.copy(vectors, 0, kernelVectors, JAVA_LONG, 0, vectors.length);
-    long at = kernelVectors.address();
-    return library.call(call, tid, at, 1, at + 2 * Long.BYTES, 1, 0);
+    long iovecAddress = kernelVectors.address();
+    return libc.call(call, tid, iovecAddress, 1, iovecAddress + 2 * Long.BYTES, 1, 0);
   }
 }

@@ -72,7 +72,7 @@ public final class TracerThread implements AutoCloseable, DelegateThread {
   }
 
   @Override
-  public long usedNanos() {
+  public long cpuTimeNanos() {
     return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId())
         + traceeCpuNanos.getAsLong();
   }

@@ -21,14 +21,14 @@ class RefusalsTest {
   void aProbeAtStartupDoesNotExcuseALaterCrash() {
     server.add("probe");
     serve(20, 300);
-    assertThat(server.possibleCause()).isNull();
+    assertThat(server.possibleExitCause()).isNull();
   }
 
   @Test
   void aRefusalExplainsAnExitAfterASleep() {
     server.add("needed");
     serve(0, 5_000);
-    assertThat(server.possibleCause()).isEqualTo("needed");
+    assertThat(server.possibleExitCause()).isEqualTo("needed");
   }
 
   @Test
@@ -36,9 +36,9 @@ class RefusalsTest {
     serve(200, 3_000);
     server.add("needed");
     serve(50, 1_000);
-    assertThat(server.possibleCause()).isEqualTo("needed");
+    assertThat(server.possibleExitCause()).isEqualTo("needed");
     serve(50, 1_000);
-    assertThat(server.possibleCause()).isNull();
+    assertThat(server.possibleExitCause()).isNull();
   }
 
   @Test
@@ -46,7 +46,7 @@ class RefusalsTest {
     server.add("call");
     serve(200, 3_000);
     server.add("call");
-    assertThat(server.possibleCause()).isEqualTo("call");
+    assertThat(server.possibleExitCause()).isEqualTo("call");
   }
 
   @Test
@@ -55,7 +55,7 @@ class RefusalsTest {
       serve(1, 20);
       server.add("call with a fallback");
     }
-    assertThat(server.possibleCause()).isNull();
+    assertThat(server.possibleExitCause()).isNull();
   }
 
   @Test
@@ -66,16 +66,16 @@ class RefusalsTest {
     }
     server.add("needed");
     server.add("call with a fallback");
-    assertThat(server.possibleCause()).isEqualTo("needed");
+    assertThat(server.possibleExitCause()).isEqualTo("needed");
   }
 
   @Test
   void aCommandHasSurvivedOnceItGetsAResponse() {
     Refusals command = new Refusals(() -> nowNanos, /* isCommand= */ true);
     command.add("probe");
-    assertThat(command.possibleCause()).isEqualTo("probe");
+    assertThat(command.possibleExitCause()).isEqualTo("probe");
     command.countNetworkRead();
-    assertThat(command.possibleCause()).isNull();
+    assertThat(command.possibleExitCause()).isNull();
   }
 
   @Test
@@ -87,8 +87,8 @@ class RefusalsTest {
     restarted.addKnownProbes(server.survivedProbes());
 
     restarted.add("probe");
-    assertThat(restarted.possibleCause()).isNull();
+    assertThat(restarted.possibleExitCause()).isNull();
     restarted.add("needed");
-    assertThat(restarted.possibleCause()).isEqualTo("needed");
+    assertThat(restarted.possibleExitCause()).isEqualTo("needed");
   }
 }

@@ -34,7 +34,7 @@ class RdrandScannerTest {
     "000000000fc7f00000000000, -1" // A table.
   })
   void findsOnlyInstructions(String bytes, int index) {
-    assertThat(RdrandScanner.in(HexFormat.of().parseHex(CODE + bytes + CODE)))
+    assertThat(RdrandScanner.findInCode(HexFormat.of().parseHex(CODE + bytes + CODE)))
         .isEqualTo(index < 0 ? List.of() : List.of(CODE.length() / 2 + index));
   }
 
@@ -47,7 +47,7 @@ class RdrandScannerTest {
       System.arraycopy(HexFormat.of().parseHex("0fc7f0"), 0, data, at, 3);
     }
 
-    assertThat(RdrandScanner.in(data)).isEmpty();
+    assertThat(RdrandScanner.findInCode(data)).isEmpty();
   }
 
   @Test

@@ -29,7 +29,7 @@ class SharedPageIT {
     run("as", "-o", object.toString(), source.toString());
     run("objcopy", "-O", "binary", object.toString(), code.toString());
 
-    assertThat(SharedPage.functions()).isEqualTo(Files.readAllBytes(code));
+    assertThat(SharedPage.machineCode()).isEqualTo(Files.readAllBytes(code));
 
     Map<String, Integer> places = new LinkedHashMap<>();
     for (String line : run("nm", object.toString()).lines().toList()) {
@@ -37,7 +37,7 @@ class SharedPageIT {
       places.put(words[2], Integer.parseInt(words[0], 16));
     }
     assertThat(places)
-        .containsEntry("DATA", (int) SharedPage.DATA)
+        .containsEntry("DATA", (int) SharedPage.DATA_ADDRESS)
         .containsEntry("clock_gettime", SharedPage.CLOCK_GETTIME)
         .containsEntry("gettimeofday", SharedPage.GETTIMEOFDAY)
         .containsEntry("time", SharedPage.TIME)

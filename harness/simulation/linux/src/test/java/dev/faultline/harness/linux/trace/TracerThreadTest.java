@@ -48,9 +48,9 @@ class TracerThreadTest {
         awaited.set(LockSupport.getBlocker(asker));
       });
       assertThat(awaited.get()).isSameAs(tracer);
-      long before = tracer.usedNanos();
+      long before = tracer.cpuTimeNanos();
       programs.set(1_000);
-      assertThat(tracer.usedNanos()).isGreaterThanOrEqualTo(before + 1_000);
+      assertThat(tracer.cpuTimeNanos()).isGreaterThanOrEqualTo(before + 1_000);
     }
   }
 

@@ -1,0 +1,250 @@
+package dev.faultline.checkers.transactions;
+
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.transactions.InitialState.Source;
+import dev.faultline.checkers.transactions.graph.IntList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * Gives each key the value that it held when the history began.
+ *
+ * <p>Unless it is declared, that is a value which was read and never written: the first such value
+ * of a register, or the elements with which every read of a list starts. By default they are
+ * accepted only if the database appears to be preloaded. No key may have been found empty, the
+ * value must not have been written to another key, and it must have been read before a write to its
+ * register completed, or the history must append to one such list. That is a guess, so {@link
+ * TransactionChecker} does not let INVALID rest on it.
+ */
+final class InitialStateResolver {
+  /** How strongly a history suggests that the database held undeclared data. */
+  enum Evidence {
+    NONE,
+    /** Unwritten values were read, but look more like corruption. */
+    WEAK,
+    STRONG
+  }
+
+  private final Transactions transactions;
+  private final VersionTable versions;
+  private final InitialState initial;
+  private final Map<Integer, Json> declared = new LinkedHashMap<>();
+
+  InitialStateResolver(Transactions transactions, InitialState initial) {
+    this.transactions = transactions;
+    this.versions = transactions.versions;
+    this.initial = initial;
+  }
+
+  /** Registers the declared keys, which scans must return too. */
+  void addDeclaredKeys(ScanExpander expander) {
+    initial.rows.forEach((name, value) -> declared.put(expander.key(name), value));
+  }
+
+  /** Records the initial contents of all keys, once the history is complete. */
+  void apply() {
+    BitSet deleted = new BitSet();
+    BitSet foundEmpty = new BitSet();
+    for (int op = 0; op < transactions.operationCount(); op++) {
+      if (transactions.isDelete(op)) {
+        deleted.set(transactions.key(op));
+      } else if (transactions.isRead(op) && transactions.length(op) == 0) {
+        foundEmpty.set(transactions.key(op));
+      }
+    }
+    foundEmpty.andNot(deleted);
+    if (initial.source != Source.DECLARED) {
+      infer(foundEmpty);
+    }
+    if (initial.source == Source.INFERRED
+        && transactions.workload == Workload.WR
+        && !transactions.hasOnlySessionOrder) {
+      declareEarlyReads(foundEmpty);
+    }
+    if (transactions.workload == Workload.APPEND) {
+      declareLists();
+      return;
+    }
+    declared.forEach((key, value) -> versions.setInitialValue(key, versions.values.encode(value)));
+    for (int key = 0; initial.source == Source.UNCONSTRAINED && key < versions.keyCount(); key++) {
+      transactions.unknownInitially.set(key, !foundEmpty.get(key) && !declared.containsKey(key));
+    }
+    if (!deleted.isEmpty() || !declared.isEmpty() || initial.source == Source.UNCONSTRAINED) {
+      compareWithInitialValues();
+    }
+  }
+
+  private void infer(BitSet foundEmpty) {
+    boolean isList = transactions.workload == Workload.APPEND;
+    Set<Integer> unwritten =
+        IntStream.range(0, versions.count()).noneMatch(this::isUnwritten)
+            ? new HashSet<>()
+            : isList ? listPrefixes() : firstUnwritten();
+    unwritten.removeIf(version ->
+        foundEmpty.get(versions.keyOf(version)) || declared.containsKey(versions.keyOf(version)));
+    Set<Integer> plausible = unwritten.isEmpty() ? Set.of() : plausiblyPreloaded(unwritten);
+    boolean isGuess = initial.source == Source.GUESSED;
+    transactions.preloadEvidence =
+        !isGuess || !plausible.isEmpty()
+            ? Evidence.STRONG
+            : unwritten.isEmpty() ? Evidence.NONE : Evidence.WEAK;
+    for (int version :
+        !isGuess ? unwritten : foundEmpty.isEmpty() ? plausible : Set.<Integer>of()) {
+      if (isList) {
+        versions.markPreloaded(version);
+      } else {
+        declared.put(versions.keyOf(version), versions.values.decode(versions.code(version)));
+      }
+    }
+  }
+
+  /**
+   * A value that was read before any write to its key began is initial, even if it is written
+   * later.
+   */
+  private void declareEarlyReads(BitSet foundEmpty) {
+    Map<Integer, Integer> firstWrite = new HashMap<>();
+    for (int op = 0; op < transactions.operationCount(); op++) {
+      if (transactions.isWrite(op)) {
+        firstWrite.merge(
+            transactions.key(op),
+            transactions.get(transactions.transactionOf(op)).invocation(),
+            Math::min);
+      }
+    }
+    transactions.forEachRead(read -> {
+      int key = transactions.key(read);
+      if (transactions.length(read) > 0
+          && !foundEmpty.get(key)
+          && transactions.get(transactions.transactionOf(read)).completion()
+              < firstWrite.getOrDefault(key, 0)) {
+        declared.putIfAbsent(key, versions.values.decode(versions.code(transactions.value(read))));
+      }
+    });
+  }
+
+  private boolean isUnwritten(int version) {
+    return versions.isGarbage(version) && !versions.isInitial(version);
+  }
+
+  /** Returns the unwritten elements that are a prefix of every read of their list. */
+  private Set<Integer> listPrefixes() {
+    Map<Integer, Integer> shortest = new HashMap<>();
+    transactions.forEachRead(
+        read -> shortest.merge(transactions.key(read), transactions.length(read), Math::min));
+    Set<Integer> preloaded = new HashSet<>();
+    shortest.forEach((key, length) -> {
+      IntList trunk = transactions.lists.get(transactions.lists.trunk(key));
+      for (int i = 0; i < length && versions.isGarbage(trunk.get(i)); i++) {
+        preloaded.add(trunk.get(i));
+      }
+    });
+    return preloaded;
+  }
+
+  /** Returns the first unwritten value that was read from each register. */
+  private Set<Integer> firstUnwritten() {
+    Map<Integer, Integer> first = new HashMap<>();
+    transactions.forEachRead(read -> {
+      if (isUnwritten(transactions.value(read))) {
+        first.putIfAbsent(transactions.key(read), transactions.value(read));
+      }
+    });
+    return new HashSet<>(first.values());
+  }
+
+  /** Returns those of the {@code unwritten} versions that look like preloaded data. */
+  private Set<Integer> plausiblyPreloaded(Set<Integer> unwritten) {
+    Set<Long> written = new HashSet<>();
+    Map<Integer, Integer> firstWritten = new HashMap<>();
+    for (int op = 0; op < transactions.operationCount(); op++) {
+      if (transactions.isWrite(op)) {
+        Transaction writer = transactions.get(transactions.transactionOf(op));
+        written.add(versions.code(transactions.value(op)));
+        firstWritten.merge(
+            transactions.key(op),
+            writer.isOk() ? writer.completion() : Transaction.NEVER,
+            Math::min);
+      }
+    }
+    Set<Integer> plausible = new HashSet<>();
+    if (transactions.workload == Workload.WR) {
+      transactions.forEachRead(read -> {
+        int invokedAt = transactions.get(transactions.transactionOf(read)).invocation();
+        if (unwritten.contains(transactions.value(read))
+            && invokedAt < firstWritten.getOrDefault(transactions.key(read), Transaction.NEVER)) {
+          plausible.add(transactions.value(read));
+        }
+      });
+    } else if (unwritten.stream().map(versions::keyOf).anyMatch(firstWritten::containsKey)) {
+      plausible.addAll(unwritten);
+    }
+    plausible.removeIf(version -> written.contains(versions.code(version)));
+    return plausible;
+  }
+
+  /** Records the declared elements of lists, and the reads that lack them. */
+  private void declareLists() {
+    Map<Integer, int[]> prefixes = new HashMap<>();
+    declared.forEach((key, value) -> {
+      int[] elements =
+          Members.elements(value).stream()
+              .mapToInt(each -> versions.version(key, versions.values.encode(each)))
+              .toArray();
+      IntStream.of(elements).forEach(versions::markPreloaded);
+      prefixes.put(key, elements);
+      if (!(value instanceof Json.Array)
+          || IntStream.of(elements).filter(versions::isGarbage).distinct().count()
+              < elements.length) {
+        transactions.ignoredKeys.set(key);
+        transactions.problems.add(
+            0,
+            HistoryProblems.ENTIRE_TRANSACTION,
+            "the initial state of "
+                + versions.keyName(key)
+                + " must be a list of distinct elements that are not appended again");
+      }
+    });
+    for (int op = 0; !prefixes.isEmpty() && op < transactions.operationCount(); op++) {
+      int[] prefix = transactions.isRead(op) ? prefixes.get(transactions.key(op)) : null;
+      for (int i = 0; prefix != null && i < prefix.length; i++) {
+        if (i == transactions.length(op) || transactions.versionRead(op, i) != prefix[i]) {
+          transactions.lackInitialElements.set(op);
+          break;
+        }
+      }
+    }
+    transactions.forgetIgnoredReads();
+  }
+
+  /** Attributes reads to the initial state, and marks the written versions that look the same. */
+  private void compareWithInitialValues() {
+    for (int op = 0; op < transactions.operationCount(); op++) {
+      if (!transactions.isRead(op) && !transactions.isWrite(op)) {
+        continue;
+      }
+      int key = transactions.key(op);
+      long code =
+          transactions.length(op) == 0
+              ? VersionTable.ABSENT
+              : versions.code(transactions.value(op));
+      int version = versions.version(key, code);
+      if (code == versions.code(versions.initial(key)) || transactions.unknownInitially.get(key)) {
+        if (versions.isGarbage(version)) {
+          version = versions.initial(key);
+        } else {
+          versions.markSameAsInitial(version);
+        }
+      }
+      if (transactions.isRead(op)) {
+        transactions.setVersionRead(op, version);
+      }
+    }
+  }
+}

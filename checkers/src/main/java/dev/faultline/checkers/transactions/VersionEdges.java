@@ -1,0 +1,221 @@
+package dev.faultline.checkers.transactions;
+
+import dev.faultline.checkers.transactions.VersionGraph.Edge;
+import dev.faultline.checkers.transactions.graph.Deadline;
+import dev.faultline.checkers.transactions.graph.IntList;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the edges (steps) of the registers' version order from each source. */
+record VersionEdges(
+    Transactions transactions,
+    List<List<Access>> accesses,
+    @Nullable ListOrders lists,
+    Revisions revisions,
+    Deadline deadline) {
+
+  List<Edge> of(VersionSource source) {
+    List<Edge> edges = new ArrayList<>();
+    for (int key = 0; key < accesses.size(); key++) {
+      if (lists == null || !lists.isUnreliable(key)) {
+        add(source, key, edges);
+      }
+    }
+    return edges;
+  }
+
+  private void add(VersionSource source, int key, List<Edge> edges) {
+    switch (source) {
+      case INITIAL_STATE -> {
+        for (int version : versions(key)) {
+          add(edges, transactions.versions.initial(key), version, source);
+        }
+      }
+      case MOD_REVISIONS -> byRevision(key, edges);
+      case LISTS -> {
+        if (lists != null) {
+          byList(lists, key, edges);
+        }
+      }
+      case WFR_KEYS -> writesFollowReads(key, edges);
+      case SEQUENTIAL_KEYS -> sequential(key, edges);
+      case LINEARIZABLE_KEYS -> linearizable(key, edges);
+    }
+  }
+
+  /** Returns the transactions that provide the evidence for {@code edges}. */
+  List<Integer> witnesses(List<Edge> edges) {
+    return edges.stream()
+        .flatMap(edge ->
+            edge.accesses().isEmpty()
+                ? Stream.of(edge.before(), edge.after()).flatMap(this::writerOrReader)
+                : edge.accesses().stream())
+        .map(Access::transaction)
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Returns the access that wrote {@code version}, or else one that read it. Returns nothing for
+   * the initial state.
+   */
+  private Stream<Access> writerOrReader(int version) {
+    VersionTable versions = transactions.versions;
+    List<Access> all = accesses.get(versions.keyOf(version));
+    return Stream.concat(
+            all.stream().filter(access -> access.written() == version),
+            all.stream().filter(access -> access.read() == version))
+        .limit(versions.isInitial(version) ? 0 : 1);
+  }
+
+  /**
+   * Returns the non-initial versions of {@code key} that were read or written externally, in
+   * ascending order.
+   */
+  private int[] versions(int key) {
+    IntList all = new IntList();
+    for (Access access : accesses.get(key)) {
+      all.add(access.read());
+      all.add(access.written());
+    }
+    int[] sorted = all.toArray();
+    Arrays.sort(sorted);
+    IntList distinct = new IntList();
+    int previous = Access.NONE;
+    for (int version : sorted) {
+      if (version != previous && !transactions.versions.isInitial(version)) {
+        distinct.add(version);
+      }
+      previous = version;
+    }
+    return distinct.toArray();
+  }
+
+  private void byList(ListOrders orders, int key, List<Edge> edges) {
+    int[] versions = versions(key);
+    int last = transactions.versions.initial(key);
+    for (int version : orders.order(key)) {
+      if (Arrays.binarySearch(versions, version) >= 0) {
+        add(edges, last, version, VersionSource.LISTS);
+        last = version;
+      }
+    }
+    for (int version : orders.unobserved(key)) {
+      if (Arrays.binarySearch(versions, version) >= 0) {
+        add(edges, last, version, VersionSource.LISTS);
+      }
+    }
+  }
+
+  /**
+   * Orders the versions of {@code key} by revision. Versions that share a revision, which is an
+   * anomaly, are left unordered.
+   */
+  private void byRevision(int key, List<Edge> edges) {
+    Map<Long, List<Integer>> byRevision = new TreeMap<>();
+    for (int version : revisions.isEmpty() ? new int[0] : versions(key)) {
+      byRevision.computeIfAbsent(revisions.of(version), unused -> new ArrayList<>()).add(version);
+    }
+    byRevision.remove(Revisions.UNKNOWN);
+    int last = Access.NONE;
+    for (List<Integer> versions : byRevision.values()) {
+      if (versions.size() == 1) {
+        add(edges, last, versions.getFirst(), VersionSource.MOD_REVISIONS);
+        last = versions.getFirst();
+      }
+    }
+  }
+
+  private void writesFollowReads(int key, List<Edge> edges) {
+    for (Access access : knownAccesses(key)) {
+      add(edges, access.read(), access.written(), VersionSource.WFR_KEYS, access, access);
+    }
+  }
+
+  private void sequential(int key, List<Edge> edges) {
+    Map<Integer, Access> last = new HashMap<>();
+    for (Access access : knownAccesses(key)) {
+      Access before = last.put(transaction(access).process(), access);
+      if (before != null) {
+        addAccessEdge(edges, before, access, VersionSource.SEQUENTIAL_KEYS);
+      }
+    }
+  }
+
+  /**
+   * Orders each access after those that completed before it was invoked, omitting edges implied by
+   * transitivity.
+   */
+  private void linearizable(int key, List<Edge> edges) {
+    List<Access> byEnd = sorted(key, Transaction::completion);
+    Map<Access, List<Access>> predecessors = new HashMap<>();
+    Set<Access> latest = new LinkedHashSet<>();
+    int completedCount = 0;
+    for (Access next : sorted(key, Transaction::invocation)) {
+      while (transaction(byEnd.get(completedCount)).completion() < transaction(next).invocation()) {
+        Access ended = byEnd.get(completedCount++);
+        predecessors.getOrDefault(ended, List.of()).forEach(latest::remove);
+        latest.add(ended);
+      }
+      predecessors.put(next, List.copyOf(latest));
+      latest.forEach(last -> addAccessEdge(edges, last, next, VersionSource.LINEARIZABLE_KEYS));
+    }
+  }
+
+  private List<Access> sorted(int key, ToIntFunction<Transaction> event) {
+    return knownAccesses(key).stream()
+        .sorted(Comparator.comparingInt(access -> event.applyAsInt(transaction(access))))
+        .toList();
+  }
+
+  private Transaction transaction(Access access) {
+    return transactions.get(access.transaction());
+  }
+
+  /**
+   * Returns the accesses to {@code key} by committed transactions that read or wrote a known
+   * version.
+   */
+  private List<Access> knownAccesses(int key) {
+    return accesses.get(key).stream()
+        .filter(access -> transaction(access).isOk() && !access.isUnknown())
+        .toList();
+  }
+
+  private void addAccessEdge(List<Edge> edges, Access first, Access second, VersionSource source) {
+    add(edges, first.finalVersion(), positioningVersion(second), source, first, second);
+  }
+
+  /**
+   * Returns the version that positions {@code access} in the version order, normally the one that
+   * it read. A transaction that read a register's initial state and then wrote it is positioned by
+   * its write instead. A stale read then shows up as a dependency cycle, which is more informative
+   * than a cyclic version order. Lists need no such exception, because their order is known anyway.
+   */
+  private int positioningVersion(Access access) {
+    boolean isPlacedByRead =
+        access.read() != Access.NONE
+            && (access.written() == Access.NONE
+                || lists != null
+                || !transactions.versions.isInitial(access.read()));
+    return isPlacedByRead ? access.read() : access.written();
+  }
+
+  private void add(
+      List<Edge> edges, int before, int after, VersionSource source, Access... accesses) {
+    deadline.check();
+    if (before != after && before != Access.NONE && after != Access.NONE) {
+      edges.add(new Edge(before, after, source, List.of(accesses)));
+    }
+  }
+}

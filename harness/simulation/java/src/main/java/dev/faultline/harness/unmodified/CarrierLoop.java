@@ -1,0 +1,104 @@
+package dev.faultline.harness.unmodified;
+
+import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.programs.ProgramLoop;
+import dev.faultline.harness.unmodified.hooks.Hooks;
+import dev.faultline.harness.unmodified.hooks.Threads;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.management.ThreadMXBean;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The event loop of a patched JVM. It runs on several platform threads, one at a time, because a
+ * simulated thread that blocks with a native frame on its stack, for example in a class
+ * initializer, pins its carrier thread.
+ */
+final class CarrierLoop extends ProgramLoop {
+
+  private static final ThreadMXBean THREAD_BEAN = ManagementFactory.getThreadMXBean();
+
+  CarrierLoop(VirtualScheduler scheduler, BooleanSupplier isDone) {
+    super(scheduler, isDone);
+  }
+
+  /**
+   * Returns whether a thread outside the event loop holds a monitor and is not waiting, so that it
+   * will soon release it.
+   */
+  static boolean isMonitorHeldOutside() {
+    for (ThreadInfo thread : dumpRealThreads()) {
+      boolean waits =
+          thread.getThreadState() == Thread.State.WAITING
+              || thread.getThreadState() == Thread.State.TIMED_WAITING;
+      if (!waits
+          && !thread.getThreadName().equals(THREAD_NAME)
+          && thread.getLockedMonitors().length > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static ThreadInfo[] dumpRealThreads() {
+    Threads.showsRealThreads = true;
+    try {
+      return THREAD_BEAN.dumpAllThreads(true, false);
+    } finally {
+      Threads.showsRealThreads = false;
+    }
+  }
+
+  /** A carrier thread that runs the event loop. */
+  private static final class LoopCarrier extends Hooks.Carrier {
+
+    final CarrierLoop loop;
+
+    LoopCarrier(CarrierLoop loop) {
+      super(loop, THREAD_NAME);
+      this.loop = loop;
+    }
+  }
+
+  @Override
+  protected Thread newThread() {
+    return new LoopCarrier(this);
+  }
+
+  @Override
+  protected String describeRunning() {
+    return JavaThreadScheduler.describeRunningThread();
+  }
+
+  @Override
+  protected String describeLocation(StackTraceElement[] trace) {
+    return location(trace);
+  }
+
+  /**
+   * Hands the loop over to {@code next}, which is about to be released. This must be a task's last
+   * action.
+   */
+  static void handOverToCarrier(Hooks.Carrier next) {
+    ((LoopCarrier) next).loop.handOverTo(next);
+  }
+
+  /** Continues the loop on a new carrier thread, because {@code waiting} is about to block. */
+  static void continueOnNewCarrier(Hooks.Carrier waiting) {
+    ((LoopCarrier) waiting).loop.continueOnNewThread();
+  }
+
+  /**
+   * Returns the innermost frame of a stack trace that belongs to neither the JDK nor the simulator.
+   */
+  static String location(StackTraceElement[] trace) {
+    for (StackTraceElement frame : trace) {
+      if (frame.getModuleName() == null
+          && !frame.getClassName().startsWith(CarrierLoop.class.getPackageName())
+          && !frame.getClassName().startsWith(ProgramLoop.class.getPackageName())) {
+        return frame.toString();
+      }
+    }
+    return trace.length == 0 ? "native code" : trace[0].toString();
+  }
+}

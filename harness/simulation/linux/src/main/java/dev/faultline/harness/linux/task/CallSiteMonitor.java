@@ -1,0 +1,198 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Fcntl.O_CREAT;
+import static dev.faultline.harness.linux.abi.Fcntl.O_TRUNC;
+import static dev.faultline.harness.linux.task.SyscallHandler.PASS_THROUGH;
+import static dev.faultline.harness.linux.task.SyscallHandler.WAIT;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.fs.FileSystemView;
+import dev.faultline.harness.linux.fs.LinuxDisk;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.StreamSocket;
+import dev.faultline.harness.simulation.programs.SharedMapping;
+import dev.faultline.harness.simulation.sites.CallSites;
+import dev.faultline.harness.simulation.sites.CallSites.Trigger;
+import dev.faultline.nemeses.Failpoint.Action;
+import dev.faultline.nemeses.Failpoint.Timing;
+import dev.faultline.nemeses.SiteCall;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reports system calls to their node's {@link CallSites}, and carries out failpoints. */
+final class CallSiteMonitor {
+
+  /** A call that triggers a failpoint, from its first dispatch to its end. */
+  private static final class TriggeringCall {
+    final Trigger trigger;
+    boolean hasFired;
+
+    /** The result of the call's handler, or {@link SyscallHandler#WAIT} until there is one. */
+    long result = WAIT;
+
+    TriggeringCall(Trigger trigger) {
+      this.trigger = trigger;
+    }
+  }
+
+  /** How {@code /proc} marks a file that has no name left, and so cannot affect a recovery. */
+  private static final String DELETED = " (deleted)";
+
+  private final SyscallTable table;
+  private final Map<LinuxThread, TriggeringCall> triggering = new HashMap<>();
+
+  CallSiteMonitor(SyscallTable table) {
+    this.table = table;
+  }
+
+  /** Like {@link SyscallTable#dispatch}, but a failpoint may fail or block the call. */
+  long dispatch(LinuxThread thread) {
+    Trigger trigger = thread.isRetry() ? null : report(thread);
+    if (trigger != null) {
+      triggering.put(thread, new TriggeringCall(trigger));
+      thread.onCompletion(() -> triggering.remove(thread));
+    }
+    TriggeringCall call = triggering.isEmpty() ? null : triggering.get(thread);
+    try {
+      return call == null ? table.dispatch(thread) : advanceFailpoint(thread, call);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  // Failpoints.
+
+  private long advanceFailpoint(LinuxThread thread, TriggeringCall call) throws IOException {
+    if (!call.hasFired) {
+      Timing timing = call.trigger.failpoint().timing();
+      if (timing != Timing.BEFORE) {
+        long result = table.dispatch(thread);
+        call.result =
+            result == PASS_THROUGH ? thread.inject(thread.syscall(), thread.arguments()) : result;
+      }
+      boolean isDue = call.result == WAIT ? timing != Timing.AFTER : call.result >= 0;
+      if (!isDue) {
+        return call.result;
+      }
+      if (!call.trigger.fire(thread::wake)) {
+        triggering.remove(thread);
+        return timing == Timing.BEFORE ? table.dispatch(thread) : call.result;
+      }
+      call.hasFired = true;
+      thread.setUninterruptible();
+      if (call.trigger.failpoint().action() == Action.ERROR) {
+        return fail(thread, call.trigger);
+      }
+      if (call.trigger.interruptsWrite()) {
+        disk(thread).interruptWrite(FdInfo.procLink(thread, thread.argument(0)));
+      }
+    }
+    if (call.trigger.holdsThread()) {
+      return WAIT;
+    }
+    return call.result == WAIT ? table.dispatch(thread) : call.result;
+  }
+
+  private long fail(LinuxThread thread, Trigger trigger) throws IOException {
+    SiteCall kind = trigger.failpoint().site().call();
+    if (kind == SiteCall.SEND) { // TCP never loses a part of a stream, so the connection must end.
+      StreamSocket socket = socket(thread);
+      if (socket != null) {
+        socket.resetBothEnds();
+      }
+      return table.dispatch(thread);
+    }
+    LinuxDisk disk = disk(thread);
+    disk.noteError();
+    if (trigger.failpoint().timing() == Timing.DURING && thread.syscall() != SystemCall.MSYNC) {
+      disk.model().fail(disk.syncOfFile(FdInfo.procLink(thread, thread.argument(0))));
+    }
+    return trigger.failsWithFullDisk() ? -Errno.ENOSPC : -Errno.EIO;
+  }
+
+  // Call sites.
+
+  /** Returns whether no send of {@code node} may bypass the tracer. */
+  static boolean needsAllSends(LinuxNode node) {
+    CallSites sites = node.callSites();
+    return sites != null && sites.needsAllSends(node.name());
+  }
+
+  /** Counts a new call if it has a site, and returns the failpoint that it triggers, if any. */
+  static @Nullable Trigger report(LinuxThread thread) {
+    CallSites sites = thread.process().node().callSites();
+    SiteCall kind =
+        sites != null && sites.isCounting() && thread.isKnownSyscall() ? kind(thread) : null;
+    if (sites == null || kind == null) {
+      return null;
+    }
+    String node = thread.process().nodeName();
+    if (kind == SiteCall.SEND) {
+      StreamSocket socket = socket(thread);
+      return socket == null ? null : sites.onSend(node, socket.peerName(), thread::stack);
+    }
+    try {
+      Path file = file(thread);
+      Path data = disk(thread).model().directory();
+      return file == null || !file.startsWith(data) || file.toString().endsWith(DELETED)
+          ? null
+          : sites.onFileCall(node, kind, data.relativize(file), thread.stack());
+    } catch (IOException | BadAddressException _) {
+      return null; // The kernel rejects the call.
+    }
+  }
+
+  private static @Nullable SiteCall kind(LinuxThread thread) {
+    return switch (thread.syscall()) {
+      case WRITE, WRITEV -> OpenDescriptor.of(thread) == null ? SiteCall.WRITE : SiteCall.SEND;
+      case SENDTO, SENDMSG, SENDFILE -> SiteCall.SEND;
+      case PWRITE64, PWRITEV, PWRITEV2 -> SiteCall.WRITE;
+      case FSYNC, FDATASYNC, MSYNC -> SiteCall.FSYNC;
+      case OPEN -> kindOfOpen(thread.argument(1));
+      case OPENAT -> kindOfOpen(thread.argument(2));
+      case CREAT, MKDIR, MKDIRAT, LINK, LINKAT, SYMLINK, SYMLINKAT -> SiteCall.CREATE;
+      case RENAME, RENAMEAT, RENAMEAT2 -> SiteCall.RENAME;
+      case UNLINK, UNLINKAT, RMDIR -> SiteCall.UNLINK;
+      case TRUNCATE, FTRUNCATE, FALLOCATE -> SiteCall.RESIZE;
+      default -> null;
+    };
+  }
+
+  private static @Nullable SiteCall kindOfOpen(long openFlags) {
+    return (openFlags & (O_CREAT | O_TRUNC)) == 0 ? null : SiteCall.CREATE;
+  }
+
+  /** Returns the file that a call changes. For a rename or a link, that is the new name. */
+  private static @Nullable Path file(LinuxThread thread) throws IOException, BadAddressException {
+    List<PathArgument> paths = PathArgument.of(thread.syscall());
+    if (!paths.isEmpty()) {
+      FileSystemView.Lookup lookup =
+          paths.getLast().resolve(thread, thread.syscall(), thread.arguments());
+      return lookup == null ? null : lookup.path();
+    }
+    if (thread.syscall() == SystemCall.MSYNC) {
+      List<SharedMapping> mappings =
+          MappingMonitor.mappings(thread, thread.argument(0), thread.argument(1));
+      return mappings.isEmpty() ? null : mappings.getFirst().file();
+    }
+    return OpenDescriptor.of(thread) == null
+        ? Files.readSymbolicLink(FdInfo.procLink(thread, thread.argument(0)))
+        : null;
+  }
+
+  private static @Nullable StreamSocket socket(LinuxThread thread) {
+    OpenDescriptor file = OpenDescriptor.of(thread);
+    return file != null && file.descriptor() instanceof StreamSocket socket ? socket : null;
+  }
+
+  private static LinuxDisk disk(LinuxThread thread) {
+    return thread.process().node().disk();
+  }
+}

@@ -1,0 +1,91 @@
+package dev.faultline.harness.simulation.kernel;
+
+import dev.faultline.nemeses.Link;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One direction of a TCP connection. Segments arrive in order. While the link is partitioned they
+ * are queued and retransmitted with exponential backoff.
+ */
+final class TcpFlow {
+
+  private static final long FIRST_RETRY_NANOS = Duration.ofMillis(200).toNanos();
+  private static final long MAX_RETRY_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private final LoopbackNetwork network;
+  private final Supplier<@Nullable Link> link;
+  private final Runnable onReset;
+
+  /** The segments that await retransmission. */
+  private final Queue<Runnable> retransmitQueue = new ArrayDeque<>();
+
+  private long lastArrivalNanos;
+
+  /**
+   * Creates one direction of a connection.
+   *
+   * @param link supplies the network link, or null if both ends are on the same node
+   * @param onReset called when a fault on the link resets the connection
+   */
+  TcpFlow(LoopbackNetwork network, Supplier<@Nullable Link> link, Runnable onReset) {
+    this.network = network;
+    this.link = link;
+    this.onReset = onReset;
+  }
+
+  /**
+   * Sends a segment: runs {@code arrival} when it reaches the other end, after all earlier
+   * segments.
+   */
+  void send(int sizeBytes, Runnable arrival) {
+    Link currentLink = link.get();
+    OptionalLong nanos =
+        retransmitQueue.isEmpty()
+            ? network.latencyNanos(currentLink, sizeBytes)
+            : OptionalLong.empty();
+    if (nanos.isEmpty()) {
+      retransmitQueue.add(arrival);
+      if (retransmitQueue.size() == 1) {
+        retransmitAfter(FIRST_RETRY_NANOS);
+      }
+      return;
+    }
+    if (network.shouldReset(currentLink, nanos.getAsLong())) {
+      onReset.run();
+      return;
+    }
+    arriveAfter(nanos.getAsLong(), arrival);
+  }
+
+  /** Holds all segments that are sent from now on back for at least {@code nanos}. */
+  void delayFor(long nanos) {
+    lastArrivalNanos = Math.max(lastArrivalNanos, network.now() + nanos);
+  }
+
+  private void arriveAfter(long nanos, Runnable arrival) {
+    lastArrivalNanos = Math.max(lastArrivalNanos, network.now() + nanos);
+    network.scheduler().at(lastArrivalNanos, arrival);
+  }
+
+  private void retransmitAfter(long delayNanos) {
+    network
+        .scheduler()
+        .after(
+            delayNanos,
+            () -> {
+              OptionalLong nanos = network.latencyNanos(link.get(), 0);
+              if (nanos.isEmpty()) {
+                retransmitAfter(Math.min(2 * delayNanos, MAX_RETRY_NANOS));
+                return;
+              }
+              for (Runnable arrival; (arrival = retransmitQueue.poll()) != null; ) {
+                arriveAfter(nanos.getAsLong(), arrival);
+              }
+            });
+  }
+}

@@ -1,0 +1,46 @@
+package dev.faultline.harness.doctor;
+
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
+
+/** A short run whose verdict is known in advance if the system under test is set up correctly. */
+public enum ControlRun {
+  /** The negative control: a run without faults must be VALID. */
+  NO_FAULTS("without faults, the run must be VALID"),
+
+  /** The positive control: a run in which all nodes lose all of their data must be INVALID. */
+  DATA_LOSS("with all data wiped in mid-run, the run must be INVALID");
+
+  private static final String KILL_ALL =
+      "{\"version\": 1, \"steps\": [{\"id\": \"wipe\", \"at\": \"3s\", \"for\": \"1s\", \"fault\": \"kill:all\"}]}";
+
+  private final String expectation;
+
+  ControlRun(String expectation) {
+    this.expectation = expectation;
+  }
+
+  /** Returns what this control does and expects, as a phrase for users. */
+  public String expectation() {
+    return expectation;
+  }
+
+  /** Returns the user's options, with the faults and duration of this control. */
+  public GivenOptions applyTo(GivenOptions given) {
+    GivenOptions withoutFaults =
+        given
+            .with(FaultSettings.FAULTS, "none")
+            .with(FaultSettings.PLAN, "")
+            .with(Scenario.NAME, "control");
+    return switch (this) {
+      case NO_FAULTS -> withoutFaults.with(LoadSettings.DURATION, "5s");
+      case DATA_LOSS ->
+          withoutFaults
+              .with(LoadSettings.DURATION, "7s")
+              .with(FaultSettings.PLAN, KILL_ALL)
+              .with(FaultSettings.WIPE_ON_RESTART, "true");
+    };
+  }
+}

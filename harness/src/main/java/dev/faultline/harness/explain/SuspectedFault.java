@@ -1,0 +1,176 @@
+package dev.faultline.harness.explain;
+
+import dev.faultline.checkers.faults.FaultWindow;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.shrink.FindingMatcher;
+import dev.faultline.harness.shrink.Violation;
+import dev.faultline.harness.simulation.InjectedFault;
+import dev.faultline.harness.simulation.InjectedFault.Kind;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.Tracer;
+import dev.faultline.harness.system.NodeEvent;
+import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.harness.vary.Candidate;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.results.FaultDescription;
+import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.ScreenText;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A fault that may be necessary for the violation.
+ *
+ * @param without the variation that lacks only this fault
+ */
+record SuspectedFault(String description, Branches without) {
+
+  /** The most planned faults, and the most random faults of one kind, that are tested singly. */
+  private static final int MAX_PLANNED = 8;
+
+  private static final int MAX_PER_KIND = 3;
+
+  /** One power loss can affect several files on each node. */
+  private static final int MAX_LOST_FILES = 6;
+
+  /** The background faults that exist in the Java simulator but have no {@link InjectedFault}. */
+  private static final Set<SimulatorFault> THREAD_FAULTS =
+      EnumSet.of(
+          SimulatorFault.RACE, SimulatorFault.THREAD_STALLS, SimulatorFault.STATIC_FIELD_RACES);
+
+  /** A tracer that suppresses some faults and ignores all events. */
+  private record Suppressor(Predicate<InjectedFault> suppresses) implements Tracer {
+
+    @Override
+    public boolean allows(InjectedFault fault) {
+      return !suppresses.test(fault);
+    }
+
+    @Override
+    public void onEvent(NodeEvent event) {}
+  }
+
+  /** Returns the faults before the violation of a replay, with the most likely causes first. */
+  static List<SuspectedFault> allIn(Replay replay) {
+    List<SuspectedFault> suspects = new ArrayList<>(planned(replay));
+    for (Kind kind : List.of(Kind.POWER_LOSS, Kind.LOST_WRITE, Kind.STALL, Kind.DROP, Kind.DELAY)) {
+      suspects.addAll(injected(replay, kind));
+    }
+    suspects.addAll(background(replay));
+    return suspects;
+  }
+
+  private static List<SuspectedFault> planned(Replay replay) {
+    Violation violation = replay.violation();
+    List<String> steps = replay.candidate().plan().steps().stream().map(FaultStep::id).toList();
+    List<FaultWindow> faults =
+        FindingMatcher.faultsBefore(violation).filter(each -> steps.contains(each.id())).toList();
+    return faults.subList(Math.max(0, faults.size() - MAX_PLANNED), faults.size()).stream()
+        .map(fault ->
+            new SuspectedFault(
+                "%s at %s s (%s)"
+                    .formatted(
+                        ScreenText.withPlainSpaces(FaultDescription.describe(fault)),
+                        NumberText.seconds(fault.startNanos()),
+                        fault.id()),
+                Branches.withoutFault(
+                    replay.candidate().withoutStepsInSameSetup(List.of(fault.id())),
+                    NodeWatch.NONE,
+                    replay.offsetNanos() + violation.history().timeNanos(fault.startEvent()))))
+        .toList();
+  }
+
+  /**
+   * Returns the last few faults of a kind, and all of them together if there are several. Of delays
+   * and stalls, the longest are the most likely to matter.
+   */
+  private static List<SuspectedFault> injected(Replay replay, Kind kind) {
+    List<InjectedFault> all =
+        replay.capture().faults().stream().filter(fault -> fault.kind() == kind).toList();
+    List<SuspectedFault> suspects = new ArrayList<>();
+    int max = kind == Kind.LOST_WRITE ? MAX_LOST_FILES : MAX_PER_KIND;
+    boolean isFrequent = all.size() > max;
+    if (isFrequent) {
+      suspects.add(
+          new SuspectedFault(
+              "all %s %s".formatted(NumberText.count(all.size()), plural(kind)),
+              Branches.withoutFault(
+                  replay.candidate(),
+                  new Suppressor(fault -> fault.kind() == kind),
+                  replay.mainPhaseNanos())));
+    }
+    all.reversed().stream()
+        .sorted(Comparator.comparingLong(fault -> -fault.durationNanos()))
+        .limit(isFrequent && (kind == Kind.DELAY || kind == Kind.DROP) ? 1 : max)
+        .sorted(Comparator.comparingLong(InjectedFault::nanos))
+        .forEach(fault ->
+            suspects.add(
+                new SuspectedFault(
+                    describe(fault, fault.nanos() - replay.offsetNanos()),
+                    // The branch follows the fault, so that the fault is the same in every run.
+                    Branches.withoutFault(
+                        replay.candidate(), new Suppressor(fault::equals), fault.nanos() + 1))));
+    return suspects;
+  }
+
+  private static String plural(Kind kind) {
+    return switch (kind) {
+      case DELAY -> "random message delays";
+      case DROP -> "random message losses";
+      case STALL -> "stalled syncs";
+      case POWER_LOSS -> "brief power losses";
+      case LOST_WRITE -> "losses of unsynced changes to files";
+    };
+  }
+
+  private static String describe(InjectedFault fault, long nanos) {
+    String duration = NumberText.duration(fault.durationNanos());
+    String link =
+        MessageLog.displayName(fault.node()) + " to " + MessageLog.displayName(fault.subject());
+    String description =
+        switch (fault.kind()) {
+          case DELAY -> "a delay of %s from %s".formatted(duration, link);
+          case DROP -> "the loss of a message from " + link;
+          case STALL -> "a sync on %s that stalls for %s".formatted(fault.node(), duration);
+          case POWER_LOSS -> "a brief power loss on " + fault.node();
+          case LOST_WRITE ->
+              "the loss of the unsynced changes to %s on %s"
+                  .formatted(fault.subject(), fault.node());
+        };
+    return description + " at " + NumberText.seconds(nanos) + " s";
+  }
+
+  /** Returns the enabled background faults that can only be disabled for a whole run. */
+  private static List<SuspectedFault> background(Replay replay) {
+    Set<SimulatorFault> faults = EnumSet.noneOf(SimulatorFault.class);
+    faults.addAll(replay.capture().enabledFaults());
+    if (replay.platform() == Platform.IN_PROCESS_SIMULATOR) {
+      faults.removeAll(THREAD_FAULTS);
+      faults.removeAll(List.of(SimulatorFault.LOSS, SimulatorFault.DELAY));
+    } else {
+      faults.retainAll(replay.platform() == Platform.LINUX_SIMULATOR ? List.of() : THREAD_FAULTS);
+    }
+    return faults.stream()
+        .map(fault ->
+            new SuspectedFault(
+                "the background fault '" + fault.label() + "'",
+                Branches.withoutFault(
+                    without(replay.candidate(), fault), NodeWatch.NONE, replay.mainPhaseNanos())))
+        .toList();
+  }
+
+  private static Candidate without(Candidate candidate, SimulatorFault fault) {
+    return candidate.with(
+        SimulatorFaultOptions.WITHOUT,
+        Stream.concat(candidate.scenario().simulatorFaults().disabled().stream(), Stream.of(fault))
+            .map(SimulatorFault::label)
+            .collect(Collectors.joining(",")));
+  }
+}

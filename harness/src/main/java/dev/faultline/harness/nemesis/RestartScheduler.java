@@ -1,0 +1,265 @@
+package dev.faultline.harness.nemesis;
+
+import com.google.common.collect.Comparators;
+import dev.faultline.harness.loop.StageFailure;
+import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.Variant.CorruptionShape;
+import dev.faultline.nemeses.fault.Variant.UpgradeShape;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.Trigger;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Orders the steps of upgrades and corruptions. Confined to the event loop.
+ *
+ * <p>Nodes are upgraded one at a time, as an operator would do it. A step that is due waits until
+ * the previous node serves again, or until that has taken too long.
+ */
+public final class RestartScheduler {
+  /** Other faults may keep a restarted node from serving, so the wait for it is limited. */
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(15);
+
+  /** The maximum age of the copy that a corruption restores. */
+  private static final Duration MAX_BACKUP_AGE = Duration.ofSeconds(5);
+
+  private final StepContext context;
+  private final NodeStates nodes;
+  private final RestartSettings settings;
+
+  /** The steps that are due and wait for their turn, oldest first. */
+  private final List<RestartRun> queue = new ArrayList<>();
+
+  private final List<RestartRun> running = new ArrayList<>();
+
+  private final List<CompletableFuture<Boolean>> awaitingIdle = new ArrayList<>();
+
+  private int rollbackRefusals;
+
+  /** The number of writes that had been acknowledged when the upgrade was complete; 0 before. */
+  private long writesBeforeNewVersion;
+
+  private long valuesRead;
+  private long valuesReadBeforeNewVersion;
+  private boolean newVersionDidNotServe;
+
+  RestartScheduler(StepContext context, RestartSettings settings) {
+    this.context = context;
+    this.nodes = context.nodes;
+    this.settings = settings;
+  }
+
+  /** Records the version with which each node begins, if the run has an upgrade. */
+  void begin() {
+    settings
+        .upgradable()
+        .forEach(node -> {
+          context.log.version(node, false, Optional.empty());
+          queryVersion(node, () -> {});
+        });
+  }
+
+  /** Creates the execution of {@code step}, and schedules the backup that it may need. */
+  RestartRun create(FaultStep step) {
+    FileCorruption corruption = null;
+    if (step.fault().variant() instanceof CorruptionShape shape) {
+      corruption =
+          new FileCorruption(
+              shape, settings.corruptible(), settings.seed().fork(step.id()).random());
+      if (shape == CorruptionShape.RESTORE) {
+        scheduleBackup(step, corruption);
+      }
+    }
+    return new RestartRun(step, context, this, corruption);
+  }
+
+  private void scheduleBackup(FaultStep step, FileCorruption corruption) {
+    Duration due = step.trigger() instanceof Trigger.At(Duration at) ? at : Duration.ZERO;
+    String node = step.fault().nodes().getFirst();
+    context.schedule(
+        due.minus(Comparators.min(due.dividedBy(2), MAX_BACKUP_AGE)),
+        () ->
+            context.access.call(
+                () -> context.access.cluster.backUp(node, corruption),
+                ClusterAccess.LONG_ACTION_TIMEOUT,
+                (unused, error) -> {
+                  if (error != null) {
+                    context.log.reportProblem(
+                        step.id() + ": the backup failed: " + StageFailure.message(error));
+                  }
+                }));
+  }
+
+  void enqueue(RestartRun run) {
+    queue.add(run);
+    startNext();
+  }
+
+  /** Starts the steps that need neither a busy node nor a second upgrade at the same time. */
+  private void startNext() {
+    boolean isUpgrading = running.stream().anyMatch(RestartRun::isUpgrade);
+    for (RestartRun run : List.copyOf(queue)) {
+      boolean isBusy = running.stream().anyMatch(other -> other.node().equals(run.node()));
+      if (!isBusy && !(isUpgrading && run.isUpgrade())) {
+        queue.remove(run);
+        running.add(run);
+        if (run.isRollback()) {
+          awaitService(run, context.access.loop.nowNanos() + READY_TIMEOUT.toNanos());
+        } else {
+          run.execute();
+        }
+      }
+      isUpgrading |= run.isUpgrade(); // The steps of an upgrade keep their order.
+    }
+  }
+
+  /**
+   * Holds a full rollback until the new version has accepted a write and returned a value, as far
+   * as the run had done so before. Otherwise the old version would serve again at the end, and hide
+   * that the new one does not work.
+   */
+  private void awaitService(RestartRun rollback, long deadlineNanos) {
+    if (rollback.ended()) {
+      return;
+    }
+    boolean lacksWrite =
+        writesBeforeNewVersion > 0 && context.acknowledgedWrites == writesBeforeNewVersion;
+    boolean lacksRead = valuesReadBeforeNewVersion > 0 && valuesRead == valuesReadBeforeNewVersion;
+    if ((lacksWrite || lacksRead) && !nodes.hasCrashed() && !newVersionDidNotServe) {
+      if (context.access.loop.nowNanos() < deadlineNanos) {
+        context.access.loop.after(
+            ClusterAccess.POLL_INTERVAL.toNanos(), () -> awaitService(rollback, deadlineNanos));
+        return;
+      }
+      newVersionDidNotServe = true;
+    }
+    rollback.execute();
+  }
+
+  /** Returns whether the rollback is called off, so that the new version has to recover. */
+  boolean newVersionDidNotServe() {
+    return newVersionDidNotServe;
+  }
+
+  /** Counts a read that has returned a value. */
+  public void valueRead() {
+    valuesRead++;
+  }
+
+  private boolean isIdle() {
+    return queue.isEmpty() && running.isEmpty();
+  }
+
+  void onStepEnded(RestartRun run) {
+    queue.remove(run);
+    running.remove(run);
+    if (nodes.wereAllUpgraded()
+        && run.isUpgrade()
+        && !run.isRollback()
+        && writesBeforeNewVersion == 0) {
+      writesBeforeNewVersion = context.acknowledgedWrites;
+      valuesReadBeforeNewVersion = valuesRead;
+    }
+    startNext();
+    if (isIdle()) {
+      List<CompletableFuture<Boolean>> waiters = List.copyOf(awaitingIdle);
+      awaitingIdle.clear();
+      waiters.forEach(waiter -> waiter.complete(true));
+    }
+  }
+
+  /**
+   * Returns a stage that completes once no step is in progress or waiting for its turn. The main
+   * phase waits for it, so that every node is upgraded even if nodes are slow to start.
+   */
+  public CompletionStage<?> whenIdle() {
+    CompletableFuture<Boolean> idle = new CompletableFuture<>();
+    if (isIdle()) {
+      idle.complete(true);
+    } else {
+      awaitingIdle.add(idle);
+    }
+    return idle;
+  }
+
+  /** Returns a live view of the nodes whose data has been damaged. */
+  public Set<String> damagedNodes() {
+    return nodes.damagedNodes();
+  }
+
+  /** Calls {@code onDone} once {@code node} serves again, has exited, or has had enough time. */
+  void awaitReady(String node, Runnable onDone) {
+    pollReady(node, context.access.loop.nowNanos() + READY_TIMEOUT.toNanos(), onDone);
+  }
+
+  private void pollReady(String node, long deadlineNanos, Runnable onDone) {
+    if (nodes.exited.contains(node)
+        || nodes.hasRefusedRollback(node)
+        || context.access.loop.nowNanos() >= deadlineNanos) {
+      onDone.run();
+      return;
+    }
+    context.access.call(
+        () -> isReady(node),
+        ClusterAccess.QUERY_TIMEOUT.multipliedBy(2),
+        (isReady, unused) -> {
+          if (Boolean.TRUE.equals(isReady)) {
+            queryVersion(node, onDone);
+          } else {
+            context.access.loop.after(
+                ClusterAccess.POLL_INTERVAL.toNanos(),
+                () -> pollReady(node, deadlineNanos, onDone));
+          }
+        });
+  }
+
+  private CompletionStage<Boolean> isReady(String node) {
+    CompletionStage<Boolean> hasLeader =
+        context.access.reportsStatus(node)
+            ? context.access.cluster.status(node).thenApply(status -> status.leader() != null)
+            : CompletableFuture.completedFuture(true);
+    return hasLeader.thenCombine(
+        context.access.cluster.checkHealth(node), (leaderKnown, unused) -> leaderKnown);
+  }
+
+  private void queryVersion(String node, Runnable onDone) {
+    boolean isUpgraded = nodes.isUpgraded(node);
+    context.access.call(
+        () -> context.access.cluster.version(node),
+        ClusterAccess.QUERY_TIMEOUT.multipliedBy(2),
+        (version, unused) -> {
+          if (version != null && version.isPresent() && isUpgraded == nodes.isUpgraded(node)) {
+            context.log.version(node, isUpgraded, version);
+          }
+          onDone.run();
+        });
+  }
+
+  /**
+   * Handles an exit that the cluster has reported.
+   *
+   * @return whether it is a refusal. If not, the node has crashed, and the upgrade is called off
+   */
+  public boolean handleExit(String node) {
+    boolean hadRefused = nodes.hasRefusedRollback(node);
+    boolean isRefusal = nodes.exitReported(node);
+    if (!hadRefused && nodes.hasRefusedRollback(node)) {
+      Fault forward = new Fault(StandardFault.UPGRADE, UpgradeShape.FORWARD, List.of(node));
+      rollbackRefusals++;
+      create(
+              new FaultStep(
+                  "refusal-" + rollbackRefusals,
+                  new Trigger.At(Duration.ZERO),
+                  ClusterAccess.POLL_INTERVAL,
+                  forward))
+          .begin();
+    }
+    return isRefusal;
+  }
+}

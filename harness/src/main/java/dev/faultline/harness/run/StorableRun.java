@@ -1,0 +1,104 @@
+package dev.faultline.harness.run;
+
+import dev.faultline.checkers.history.History;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.FileTree;
+import dev.faultline.harness.interpreter.HistoryRecorder;
+import dev.faultline.results.RunDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A simulated run of unmodified servers within a hunt. If it finds a violation or its verdict is
+ * unknown, its results are stored as by {@link Run}, because repeating it would take just as long
+ * again. Otherwise its files are deleted.
+ */
+public final class StorableRun {
+
+  private final RunRequest request;
+  private final RunStore store;
+  private final RunDirectory directory;
+  private @Nullable RunReport report;
+
+  /**
+   * Creates the run's directory.
+   *
+   * @throws EnvironmentException if results cannot be stored in the request's directory
+   */
+  public StorableRun(RunRequest request) throws EnvironmentException {
+    this.request = request;
+    this.store = new RunStore(request, RunListener.SILENT);
+    this.directory = store.directory();
+  }
+
+  /**
+   * Returns the directory with the run's files; empty if they were deleted because the run was
+   * valid, of no interest, or abandoned.
+   */
+  public Optional<Path> directory() {
+    return Files.exists(directory.path()) ? Optional.of(directory.path()) : Optional.empty();
+  }
+
+  /**
+   * Executes the run.
+   *
+   * @param cancellation abandons the run when it completes
+   * @param shouldStore whether a run that is not valid is stored
+   * @return the finished run; empty if it was abandoned
+   * @throws EnvironmentException if the cluster does not start; its logs are kept
+   */
+  public Optional<SimulatedRun> execute(
+      CompletableFuture<?> cancellation, Predicate<SimulatedRun> shouldStore)
+      throws EnvironmentException, IOException {
+    try (SimulatedData data = new SimulatedData()) {
+      return execute(cancellation, shouldStore, data);
+    }
+  }
+
+  private Optional<SimulatedRun> execute(
+      CompletableFuture<?> cancellation, Predicate<SimulatedRun> shouldStore, SimulatedData data)
+      throws EnvironmentException, IOException {
+    SimulatedEnvironment environment =
+        new SimulatedEnvironment(request, directory.logs(), cancellation).retaining(data);
+    Optional<RunRecord> record = SimulatedRun.execute(request, environment, cancellation);
+    Optional<SimulatedRun> run = record.map(checked -> SimulatedRun.of(checked, environment));
+    if (run.isEmpty() || run.get().foundNothing() || !shouldStore.test(run.get())) {
+      FileTree.delete(directory.path());
+    } else {
+      write(run.get().history());
+      SitesFile.write(directory, run.get().sites());
+      report = store.store(record.orElseThrow(), data, false);
+    }
+    return run;
+  }
+
+  /**
+   * Adds {@code message}, attributed to {@code source}, to the run's stored report. Does nothing if
+   * the run was not stored.
+   */
+  public void addNote(String source, String message) throws IOException {
+    if (report != null) {
+      report = report.withWarning(source, message);
+      report.store();
+    }
+  }
+
+  /** Returns the run's report; empty if the run was not stored. */
+  public Optional<RunReport> report() {
+    return Optional.ofNullable(report);
+  }
+
+  private void write(History history) throws IOException {
+    try (HistoryRecorder file = HistoryRecorder.create(directory.historyNdjson(), unused -> {})) {
+      for (int i = 0; i < history.size(); i++) {
+        file.record(history.event(i));
+      }
+    }
+    directory.makeLatest();
+  }
+}

@@ -1,0 +1,292 @@
+package dev.faultline.harness.commands;
+
+import dev.faultline.checkers.Times;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.commands.CommandRules.Stage;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.StageFailure;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Schedules and runs the test commands of one template, within the rules for their kinds. The
+ * choice of commands, their timing and their concurrency are random. Confined to its scheduler's
+ * thread.
+ */
+public final class TestCommandScheduler {
+
+  private static final int MAX_CONCURRENCY = 6;
+  private static final long MAX_PAUSE_NANOS = 200_000_000;
+  private static final String STOPPED = "stopped by Faultline";
+
+  /** A listener for command executions, called on the scheduler. */
+  public interface Listener {
+
+    /**
+     * Reports that a command is starting.
+     *
+     * @param slot the lowest non-negative number that no other running command uses
+     */
+    void started(int slot, CommandRunner runner, TestCommand command);
+
+    /**
+     * Reports that a command has ended.
+     *
+     * @param result its result; null if Faultline stopped it or it could not be run
+     * @param reason the reason that there is no result; empty if there is one
+     */
+    void ended(int slot, TestCommand command, @Nullable TestCommandResult result, String reason);
+
+    /** Reports that a command that should have run at the end of the run was skipped. */
+    void skipped(TestCommand command, String reason);
+  }
+
+  private record Running(int slot, RunningCommand process) {}
+
+  private final Map<TestCommand, List<CommandRunner>> runners;
+  private final Scheduler scheduler;
+  private final RandomGenerator random;
+  private final Listener listener;
+  private final CommandRules rules;
+  private final int concurrency;
+  private final boolean waitsForDrivers;
+  private final BitSet slots = new BitSet();
+  private final List<Running> running = new ArrayList<>();
+
+  /** The commands that are being stopped, and why. */
+  private final Map<Running, String> cancelled = new LinkedHashMap<>();
+
+  private final List<CompletableFuture<@Nullable Void>> idleWaiters = new ArrayList<>();
+  private boolean isCancelled;
+
+  /**
+   * Creates a composer for the commands of one template.
+   *
+   * @param runners the locations that contain each command
+   */
+  TestCommandScheduler(
+      Map<TestCommand, List<CommandRunner>> runners,
+      Scheduler scheduler,
+      RandomGenerator random,
+      Listener listener) {
+    this.runners = runners;
+    this.scheduler = scheduler;
+    this.random = random;
+    this.listener = listener;
+    this.rules = new CommandRules(List.copyOf(runners.keySet()));
+    this.concurrency = 1 + random.nextInt(MAX_CONCURRENCY);
+    boolean prefersFinally = random.nextBoolean();
+    this.waitsForDrivers =
+        has(CommandKind.FINALLY) && (prefersFinally || !has(CommandKind.EVENTUALLY));
+  }
+
+  private boolean has(CommandKind kind) {
+    return runners.keySet().stream().anyMatch(command -> command.kind() == kind);
+  }
+
+  /**
+   * Lists the commands in {@code runners} and picks a template at random. Completes on the
+   * scheduler. Fails with an {@link EnvironmentException} if no template has a command that
+   * generates load.
+   */
+  public static CompletionStage<TestCommandScheduler> of(
+      List<CommandRunner> runners, Scheduler scheduler, RandomGenerator random, Listener listener) {
+    CompletionStage<Map<String, Map<TestCommand, List<CommandRunner>>>> found =
+        CompletableFuture.completedFuture(new TreeMap<>());
+    for (CommandRunner runner : runners) {
+      found =
+          found.thenCombine(
+              runner.list(),
+              (all, commands) -> {
+                for (TestCommand command : commands) {
+                  all.computeIfAbsent(command.template(), unused -> new LinkedHashMap<>())
+                      .computeIfAbsent(command, unused -> new ArrayList<>())
+                      .add(runner);
+                }
+                return all;
+              });
+    }
+    return found.thenApplyAsync(
+        all -> {
+          all.values()
+              .removeIf(commands ->
+                  commands.keySet().stream()
+                      .noneMatch(command ->
+                          command.kind().isDriver() || command.kind() == CommandKind.ANYTIME));
+          if (all.isEmpty()) {
+            throw new CompletionException(
+                new EnvironmentException(
+                    "found no driver or anytime test command",
+                    "Name at least one executable file parallel_driver_NAME, serial_driver_NAME,"
+                        + " singleton_driver_NAME or anytime_NAME."));
+          }
+          List<String> templates = List.copyOf(all.keySet());
+          String chosen = templates.get(random.nextInt(templates.size()));
+          return new TestCommandScheduler(
+              Objects.requireNonNull(all.get(chosen)), scheduler, random, listener);
+        },
+        scheduler::post);
+  }
+
+  /**
+   * Runs one of the {@code first_} commands, if there are any. Completes when it has ended.
+   *
+   * @param timeoutNanos how long it may run before it is stopped
+   */
+  public CompletionStage<@Nullable Void> prepare(long timeoutNanos) {
+    if (!startOne()) {
+      return whenIdle();
+    }
+    Scheduler.Timer timeout =
+        scheduler.after(
+            timeoutNanos,
+            () ->
+                cancelRunning(
+                    "did not finish within "
+                        + Times.duration(timeoutNanos)
+                        + " (--start-timeout)"));
+    return whenIdle().whenComplete((unused, failure) -> timeout.cancel());
+  }
+
+  /**
+   * Starts running drivers, and continues until {@link #endDrivers}. Faults may be injected from
+   * now on.
+   */
+  public void startDrivers() {
+    rules.enter(Stage.DRIVING);
+    scheduleNext();
+  }
+
+  private void scheduleNext() {
+    if (rules.stage() == Stage.DRIVING && !isCancelled) {
+      if (running.size() < concurrency) {
+        startOne();
+      }
+      scheduler.after(random.nextLong(MAX_PAUSE_NANOS), this::scheduleNext);
+    }
+  }
+
+  /**
+   * Stops the drivers or, if {@code finally_} commands are to follow, waits for them to finish on
+   * their own. All faults must have been healed.
+   *
+   * @param timeoutNanos how long to wait for drivers to finish
+   */
+  public CompletionStage<@Nullable Void> endDrivers(long timeoutNanos) {
+    if (!waitsForDrivers) {
+      return endAll(Stage.AFTER_FAULTS);
+    }
+    rules.enter(Stage.ENDING);
+    CompletableFuture<Boolean> inTime = new CompletableFuture<>();
+    Scheduler.Timer timeout = scheduler.after(timeoutNanos, () -> inTime.complete(false));
+    var unused = whenIdle().thenAccept(ended -> inTime.complete(true));
+    return inTime.thenCompose(isInTime -> {
+      timeout.cancel();
+      if (!isInTime && !isCancelled) {
+        runners.keySet().stream()
+            .filter(command -> command.kind() == CommandKind.FINALLY)
+            .forEach(command ->
+                listener.skipped(
+                    command,
+                    "the driver commands did not finish within "
+                        + Times.duration(timeoutNanos)
+                        + "; increase --recovery to give them more time"));
+      }
+      return endAll(isInTime ? Stage.AFTER_DRIVERS : Stage.AFTER_FAULTS);
+    });
+  }
+
+  private CompletionStage<@Nullable Void> endAll(Stage next) {
+    rules.enter(next);
+    cancelRunning(STOPPED);
+    return whenIdle();
+  }
+
+  /** Runs the final commands of a run sequentially. Completes when none is left. */
+  public CompletionStage<@Nullable Void> runFinalCommands() {
+    return startOne() ? whenIdle().thenCompose(unused -> runFinalCommands()) : whenIdle();
+  }
+
+  /** Stops all running commands, and starts no more. */
+  public void cancel() {
+    isCancelled = true;
+    cancelRunning(STOPPED);
+  }
+
+  private void cancelRunning(String reason) {
+    for (Running each : List.copyOf(running)) {
+      cancelled.putIfAbsent(each, reason);
+      each.process.cancel();
+    }
+  }
+
+  private CompletionStage<@Nullable Void> whenIdle() {
+    CompletableFuture<@Nullable Void> idle = new CompletableFuture<>();
+    if (running.isEmpty()) {
+      idle.complete(null);
+    } else {
+      idleWaiters.add(idle);
+    }
+    return idle;
+  }
+
+  /** Starts a randomly chosen eligible command; returns false if there is none. */
+  private boolean startOne() {
+    List<TestCommand> startable = isCancelled ? List.of() : rules.startable();
+    if (startable.isEmpty()) {
+      return false;
+    }
+    TestCommand command = startable.get(random.nextInt(startable.size()));
+    List<CommandRunner> candidates = Objects.requireNonNull(runners.get(command));
+    CommandRunner runner = candidates.get(random.nextInt(candidates.size()));
+    int slot = slots.nextClearBit(0);
+    slots.set(slot);
+    rules.markStarted(command);
+    listener.started(slot, runner, command);
+    Running execution =
+        new Running(
+            slot,
+            runner.start(
+                command, Map.of("FAULTLINE_SEED", Long.toString(random.nextLong() >>> 1))));
+    running.add(execution);
+    var unused =
+        execution
+            .process
+            .onExit()
+            .whenCompleteAsync(
+                (result, failure) -> ended(execution, command, result, failure), scheduler::post);
+    return true;
+  }
+
+  private void ended(
+      Running execution,
+      TestCommand command,
+      @Nullable TestCommandResult result,
+      @Nullable Throwable failure) {
+    running.remove(execution);
+    slots.clear(execution.slot);
+    rules.markEnded(command);
+    String cancelReason = cancelled.remove(execution);
+    if (cancelReason != null) {
+      listener.ended(execution.slot, command, null, cancelReason);
+    } else {
+      listener.ended(
+          execution.slot, command, result, failure == null ? "" : StageFailure.message(failure));
+    }
+    if (running.isEmpty()) {
+      List<CompletableFuture<@Nullable Void>> all = List.copyOf(idleWaiters);
+      idleWaiters.clear();
+      all.forEach(idle -> idle.complete(null));
+    }
+  }
+}

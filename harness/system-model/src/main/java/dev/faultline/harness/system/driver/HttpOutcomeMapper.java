@@ -1,0 +1,211 @@
+package dev.faultline.harness.system.driver;
+
+import com.google.common.base.Ascii;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.system.blocking.BlockingClients;
+import dev.faultline.harness.system.blocking.StringStoreExecutor;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.rules.NamedOperation;
+import java.net.http.HttpHeaders;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Maps a service's HTTP responses to operation outcomes. After an error status that is not listed
+ * here, the outcome of a write is unknown.
+ *
+ * @param missing the responses that mean the key does not exist
+ * @param absentIsMissing whether a successful response whose JSON lacks the value means the same
+ * @param compareFailed the responses that mean a compare-and-set found a different value
+ * @param failed the responses that mean the request had no effect and never will
+ * @param valuePointer a JSON pointer to the value in a response; empty if the whole body is the
+ *     value
+ * @param versionLocation the location of a key's version in the response to a read: a JSON pointer
+ *     or the name of a header; empty if compare-and-set compares values
+ */
+record HttpOutcomeMapper(
+    HttpStatuses missing,
+    boolean absentIsMissing,
+    HttpStatuses compareFailed,
+    HttpStatuses failed,
+    String valuePointer,
+    String versionLocation) {
+
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final String ABSENT = "absent";
+  private static final int NO_CONTENT = 204;
+
+  /** The step of a JSON pointer that stands for every element of an array. */
+  private static final Pattern EVERY_ELEMENT = Pattern.compile("/\\*(?=/|$)");
+
+  /** Reads the system file's keys that describe responses. */
+  static HttpOutcomeMapper read(YamlNode.Mapping keys) {
+    return new HttpOutcomeMapper(
+        statuses(keys, "missing", 404),
+        keys.list("missing").stream().anyMatch(text -> text.value().equals(ABSENT)),
+        statuses(keys, "refused", 409, 412),
+        statuses(keys, "failed"),
+        keys.text("value").map(YamlNode.Text::value).orElse(""),
+        keys.text("version").map(YamlNode.Text::value).orElse(""));
+  }
+
+  private static HttpStatuses statuses(YamlNode.Mapping keys, String key, int... defaults) {
+    return keys.value(key).isEmpty()
+        ? HttpStatuses.of(defaults)
+        : HttpStatuses.parse(
+            keys.list(key).stream()
+                .filter(text -> !(key.equals("missing") && text.value().equals(ABSENT)))
+                .toList());
+  }
+
+  /** Returns a copy that finds the value at another JSON pointer. */
+  HttpOutcomeMapper withValuePointer(String pointer) {
+    return new HttpOutcomeMapper(
+        missing, absentIsMissing, compareFailed, failed, pointer, versionLocation);
+  }
+
+  static boolean isRedirect(int status) {
+    return status == 307 || status == 308;
+  }
+
+  /**
+   * Returns the outcome of {@code operation} for a response. A non-numeric value is read as a
+   * string.
+   */
+  Outcome outcome(Operation operation, HttpReply response) {
+    boolean wantsList =
+        operation instanceof NamedOperation.Question question && question.expectsList();
+    if (missing.contains(response) && operation.isReadOnly() && !wantsList) {
+      return new Outcome.Ok(Json.NULL, null);
+    }
+    String message = ("HTTP " + response.statusCode() + " " + firstLine(response.body())).strip();
+    if (operation instanceof Operation.CompareAndSet
+        && (compareFailed.contains(response) || missing.contains(response))) {
+      // A key with another version may have been set to the expected value again.
+      String code = versionLocation.isEmpty() ? OperationError.COMPARE_FAILED : "version-changed";
+      return new Outcome.Fail(new OperationError(code, message, true));
+    }
+    if (!response.isSuccess() || failed.contains(response)) {
+      return BlockingClients.errorOutcome(
+          operation,
+          new OperationError("http-" + response.statusCode(), message, failed.contains(response)));
+    }
+    if (!operation.isReadOnly()) {
+      return new Outcome.Ok(operation.value(), null);
+    }
+    return wantsList ? readList(response) : readValue(response);
+  }
+
+  /** Returns the version in the response to a read, if it has one. */
+  Optional<String> versionIn(HttpReply response) {
+    if (!versionLocation.startsWith("/")) {
+      return response.headers().firstValue(versionLocation);
+    }
+    try {
+      return Optional.of(JSON.readTree(response.body()).at(versionLocation))
+          .filter(found -> found.isValueNode() && !found.isNull())
+          .map(JsonNode::asString);
+    } catch (JacksonException unused) {
+      return Optional.empty();
+    }
+  }
+
+  /** Extracts a JSON array of numbers or strings. The read fails if the response has none. */
+  private Outcome readList(HttpReply response) {
+    List<Json> values = new ArrayList<>();
+    String[] steps = EVERY_ELEMENT.split(valuePointer, 2);
+    try {
+      JsonNode list = JSON.readTree(response.body()).at(steps[0]);
+      boolean isEmpty =
+          response.statusCode() == NO_CONTENT
+              || list.isNull()
+              || (list.isMissingNode() && absentIsMissing && !response.body().isBlank());
+      if (!list.isArray() && !isEmpty) {
+        return noList(response);
+      }
+      for (JsonNode element : list) {
+        JsonNode found = steps.length > 1 ? element.at(steps[1]) : element;
+        if (!found.isValueNode() || found.isMissingNode()) {
+          return noList(response);
+        }
+        values.add(found.isNull() ? Json.NULL : StringStoreExecutor.parseNumber(found.asString()));
+      }
+    } catch (JacksonException unused) {
+      return noList(response);
+    }
+    return new Outcome.Ok(new Json.Array(values), null);
+  }
+
+  private Outcome noList(HttpReply response) {
+    return new Outcome.Fail(
+        new OperationError(
+            "unreadable",
+            "the response has no JSON array of numbers or strings%s: %s"
+                .formatted(
+                    valuePointer.isEmpty() ? "" : " at " + valuePointer,
+                    Ascii.truncate(firstLine(response.body()), 200, "...")),
+            false));
+  }
+
+  private static String firstLine(String body) {
+    return body.strip().lines().findFirst().orElse("");
+  }
+
+  /**
+   * Extracts the value from a successful read. The read fails if the response lacks the value or
+   * may be truncated.
+   */
+  private Outcome readValue(HttpReply response) {
+    String text = response.body().strip();
+    if (response.statusCode() == NO_CONTENT) {
+      return new Outcome.Ok(Json.NULL, null);
+    }
+    if (text.isEmpty() && mayBeTruncated(response.headers())) {
+      return unreadable("(empty body without Content-Length, possibly truncated)");
+    }
+    if (text.startsWith("<") || (valuePointer.isEmpty() && text.startsWith("{"))) {
+      return unreadable(text); // An HTML page or an object instead of the value.
+    }
+    if (!valuePointer.isEmpty()) {
+      JsonNode found;
+      try {
+        found = JSON.readTree(text).at(valuePointer);
+      } catch (JacksonException unused) {
+        return mayBeTruncated(response.headers())
+            ? unreadable(text)
+            : new Outcome.Ok(Json.of(text), null);
+      }
+      if (found.isMissingNode() && !absentIsMissing) {
+        return unreadable(text);
+      }
+      text = found.isValueNode() ? found.asString() : found.isMissingNode() ? "" : "" + found;
+    }
+    return new Outcome.Ok(
+        text.isEmpty() || text.equals("null") ? Json.NULL : StringStoreExecutor.parseNumber(text),
+        null);
+  }
+
+  /**
+   * Returns whether the body may be truncated. Without a declared length it ends when the
+   * connection closes, which also happens if the server is killed.
+   */
+  private static boolean mayBeTruncated(HttpHeaders headers) {
+    return headers.firstValue("Content-Length").isEmpty()
+        && headers.firstValue("Transfer-Encoding").isEmpty();
+  }
+
+  /** Returns the failed outcome of a read whose {@code body} does not contain a value. */
+  static Outcome unreadable(String body) {
+    return new Outcome.Fail(
+        new OperationError(
+            "unreadable", "the response does not contain a value: " + firstLine(body), false));
+  }
+}

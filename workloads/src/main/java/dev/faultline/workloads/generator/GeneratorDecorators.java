@@ -1,0 +1,223 @@
+package dev.faultline.workloads.generator;
+
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** The decorators behind the combinator methods of {@link Generator}. */
+final class GeneratorDecorators {
+
+  private GeneratorDecorators() {}
+
+  record Limited(Generator inner, long remaining) implements GeneratorDecorator {
+
+    Limited {
+      if (remaining < 0) {
+        throw new IllegalArgumentException("a limit must be at least 0, not " + remaining);
+      }
+    }
+
+    @Override
+    public Generator withInner(Generator next) {
+      return new Limited(next, remaining);
+    }
+
+    @Override
+    public Step next(Context context) {
+      return remaining == 0 ? Step.DONE : GeneratorDecorator.super.next(context);
+    }
+
+    @Override
+    public Step emit(Context context, Invocation invocation, Generator rest) {
+      return new Step.Emit(invocation, new Limited(rest, remaining - 1));
+    }
+  }
+
+  record LimitedOk(Generator inner, long remaining, Predicate<Operation> counted)
+      implements GeneratorDecorator {
+
+    @Override
+    public Generator withInner(Generator next) {
+      return new LimitedOk(next, remaining, counted);
+    }
+
+    @Override
+    public Step next(Context context) {
+      return remaining <= 0 ? Step.DONE : GeneratorDecorator.super.next(context);
+    }
+
+    @Override
+    public Generator update(Context context, OperationEvent event) {
+      boolean counts =
+          event instanceof OperationEvent.Completed completed
+              && completed.outcome() instanceof Outcome.Ok
+              && counted.test(completed.operation());
+      return new LimitedOk(
+          inner.update(context, event), counts ? remaining - 1 : remaining, counted);
+    }
+  }
+
+  record Mapped(Generator inner, UnaryOperator<Operation> function) implements GeneratorDecorator {
+
+    @Override
+    public Generator withInner(Generator next) {
+      return new Mapped(next, function);
+    }
+
+    @Override
+    public Step emit(Context context, Invocation invocation, Generator rest) {
+      return new Step.Emit(
+          GeneratorDecorator.withOperation(function.apply(invocation.operation()), invocation),
+          withInner(rest));
+    }
+  }
+
+  /** A barrier: pending until every thread is idle, and from then on the inner generator. */
+  record Synchronized(Generator inner) implements Generator {
+
+    @Override
+    public Step next(Context context) {
+      return context.isIdle() ? inner.next(context) : Step.Pending.untilEvent(this);
+    }
+  }
+
+  /**
+   * Rate-limits invocations. The time of the next invocation is chosen when one is emitted. The
+   * inner generator is not queried before that time, because the driver polls after every
+   * completion and would discard the result.
+   */
+  record Paced(Generator inner, double gapNanos, boolean jittered, long nextNanos)
+      implements GeneratorDecorator {
+
+    static Paced atRate(Generator inner, double perSecond) {
+      if (!(perSecond > 0) || Double.isInfinite(perSecond)) {
+        throw new IllegalArgumentException("a rate must be greater than 0, not " + perSecond);
+      }
+      return new Paced(inner, 1e9 / perSecond, true, Long.MIN_VALUE);
+    }
+
+    static Paced withGap(Generator inner, long gapNanos) {
+      if (gapNanos < 0) {
+        throw new IllegalArgumentException("a delay must not be negative: " + gapNanos);
+      }
+      return new Paced(inner, gapNanos, false, Long.MIN_VALUE);
+    }
+
+    @Override
+    public Generator withInner(Generator next) {
+      return new Paced(next, gapNanos, jittered, nextNanos);
+    }
+
+    @Override
+    public Step next(Context context) {
+      return context.nowNanos() < nextNanos
+          ? new Step.Pending(this, nextNanos)
+          : GeneratorDecorator.super.next(context);
+    }
+
+    @Override
+    public Step emit(Context context, Invocation invocation, Generator rest) {
+      double gap = jittered ? context.random().nextDouble() * 2 * gapNanos : gapNanos;
+      long nextInvocationNanos = invocation.timeNanos() + Math.round(gap);
+      return new Step.Emit(invocation, new Paced(rest, gapNanos, jittered, nextInvocationNanos));
+    }
+  }
+
+  /**
+   * Finishes at a deadline, measured from the first query.
+   *
+   * <p>It never returns a {@link Step.Pending} that extends past the deadline, so the driver
+   * queries it again on time even if operations hang. An invocation that would come too late is
+   * replaced by a wait for the deadline, so that the generator lasts for the whole duration and not
+   * only until its last invocation.
+   */
+  record TimeLimited(Generator inner, long limitNanos, long cutoffNanos)
+      implements GeneratorDecorator {
+
+    static final long NOT_STARTED = Long.MIN_VALUE;
+
+    TimeLimited {
+      if (limitNanos < 0) {
+        throw new IllegalArgumentException("a time limit must not be negative: " + limitNanos);
+      }
+    }
+
+    @Override
+    public Generator withInner(Generator next) {
+      return new TimeLimited(next, limitNanos, cutoffNanos);
+    }
+
+    @Override
+    public Step next(Context context) {
+      long now = context.nowNanos();
+      if (cutoffNanos == NOT_STARTED) {
+        return new TimeLimited(inner, limitNanos, now + limitNanos).next(context);
+      }
+      return now >= cutoffNanos
+          ? Step.DONE
+          : switch (GeneratorDecorator.super.next(context)) {
+            case Step.Pending(Generator rest, long untilNanos) ->
+                new Step.Pending(rest, Math.min(untilNanos, cutoffNanos));
+            case Step step -> step;
+          };
+    }
+
+    @Override
+    public Step emit(Context context, Invocation invocation, Generator rest) {
+      return invocation.timeNanos() < cutoffNanos
+          ? new Step.Emit(invocation, withInner(rest))
+          : new Step.Pending(this, cutoffNanos);
+    }
+  }
+
+  /** Restarts a generator whenever it is done, for a given number of passes. */
+  record Repeated(Generator original, Generator inner, long times) implements GeneratorDecorator {
+
+    Repeated {
+      if (times < 0) {
+        throw new IllegalArgumentException("cannot repeat " + times + " times");
+      }
+    }
+
+    @Override
+    public Generator withInner(Generator next) {
+      return new Repeated(original, next, times);
+    }
+
+    @Override
+    // Identity shows whether the generator is still in its initial state.
+    @SuppressWarnings("ReferenceEquality")
+    public Step next(Context context) {
+      Step step = times == 0 ? Step.DONE : GeneratorDecorator.super.next(context);
+      // Finish after the last pass, or if the generator is empty and would restart endlessly.
+      return step instanceof Step.Done && times > 1 && original != inner
+          ? new Repeated(original, original, times == Long.MAX_VALUE ? times : times - 1)
+              .next(context)
+          : step;
+    }
+  }
+
+  /** Restricts a generator to a subset of the threads. */
+  record OnThreads(ThreadSet threads, Generator inner) implements GeneratorDecorator {
+
+    @Override
+    public Generator withInner(Generator next) {
+      return new OnThreads(threads, next);
+    }
+
+    @Override
+    public Step next(Context context) {
+      return threads.intersects(context.threads())
+          ? GeneratorDecorator.super.next(context.within(threads))
+          : Step.DONE; // None of its threads is available in this context.
+    }
+
+    @Override
+    public Generator update(Context context, OperationEvent event) {
+      return threads.contains(event.thread())
+          ? GeneratorDecorator.super.update(context.within(threads), event)
+          : this;
+    }
+  }
+}

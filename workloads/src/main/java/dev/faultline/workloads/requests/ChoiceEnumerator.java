@@ -1,0 +1,34 @@
+package dev.faultline.workloads.requests;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Enumerates the outcomes of nondeterministic boolean choices by backtracking. Each round yields a
+ * different combination, until all have been tried.
+ */
+final class ChoiceEnumerator {
+
+  private final List<Boolean> decisions = new ArrayList<>();
+  private int position;
+
+  boolean choose() {
+    if (position == decisions.size()) {
+      decisions.add(false);
+    }
+    return decisions.get(position++);
+  }
+
+  /** Advances to the next combination. Returns false if all have been tried. */
+  boolean next() {
+    position = 0;
+    while (!decisions.isEmpty() && decisions.getLast()) {
+      decisions.removeLast();
+    }
+    if (decisions.isEmpty()) {
+      return false;
+    }
+    decisions.set(decisions.size() - 1, true);
+    return true;
+  }
+}
