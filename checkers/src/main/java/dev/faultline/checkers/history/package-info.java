@@ -27,11 +27,11 @@
  * <p><b>Other formats.</b> {@link dev.faultline.checkers.history.HistoryImport} reads the output of
  * Jepsen, Knossos, Porcupine and etcd's robustness tests. For every format, {@code EventFactory}
  * builds each event from its members, using the names listed in {@link
- * dev.faultline.checkers.history.Member}. Unrecognized data that may be significant is reported as
- * an ambiguity, a {@link dev.faultline.checkers.history.Doubt}, so that no verdict depends on
- * ignored data. Importers collect such data in {@code Doubts}. Timestamps may go backwards. {@code
- * EventOrderResolver} then determines what is known about the order, without changing any
- * timestamp.
+ * dev.faultline.checkers.history.EventMember}. Unrecognized data that may be significant is
+ * reported as an ambiguity, a {@link dev.faultline.checkers.history.Doubt}, so that no verdict
+ * depends on ignored data. Importers collect such data in {@code Doubts}. Timestamps may go
+ * backwards. {@code EventOrderResolver} then determines what is known about the order, without
+ * changing any timestamp.
  *
  * <p>Other inputs, such as tables and Porcupine's HTML visualizations, are converted to one of
  * these formats while they are read. {@link dev.faultline.checkers.history.HistoryInput} offers the

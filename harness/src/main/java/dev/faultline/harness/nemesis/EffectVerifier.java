@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Verifies the effect of one active fault with repeated rounds of {@linkplain EffectProbes probes}.
  *
- * <p>Links and nodes that other faults mask ({@link Visibility}) are not probed, and a confirmation
- * is discarded if its subject is masked by the time it arrives. For example, a probe to a node that
- * is down says nothing about the link, a cut link says nothing about its latency, and two faults
- * with the same effect must not confirm each other. A fault is <em>ineffective</em> if an
- * observation contradicts it. It is <em>skipped</em> if it was masked or observable for too short a
- * time.
+ * <p>Links and nodes that other faults mask ({@link FaultVisibility}) are not probed, and a
+ * confirmation is discarded if its subject is masked by the time it arrives. For example, a probe
+ * to a node that is down says nothing about the link, a cut link says nothing about its latency,
+ * and two faults with the same effect must not confirm each other. A fault is <em>ineffective</em>
+ * if an observation contradicts it. It is <em>skipped</em> if it was masked or observable for too
+ * short a time.
  *
  * <p>A simulator {@linkplain AffectedMessages counts the messages} that a network fault hits, and
  * that count decides if the probes have not confirmed the fault. The probes are sent nonetheless,

@@ -7,9 +7,9 @@
  * have been spread over several machines, and most of their files may have been deleted since.
  *
  * <p><b>The design.</b> A {@link dev.faultline.results.campaign.Campaign} is one JSON file that is
- * rewritten after each run. It lists all {@linkplain dev.faultline.results.campaign.Cell cells} of
- * the matrix, and the {@linkplain dev.faultline.results.campaign.RunOutcome outcome} of each that
- * has been run. A killed campaign resumes from this file, and {@link
+ * rewritten after each run. It lists all {@linkplain dev.faultline.results.campaign.CampaignCell
+ * cells} of the matrix, and the {@linkplain dev.faultline.results.campaign.RunOutcome outcome} of
+ * each that has been run. A killed campaign resumes from this file, and {@link
  * dev.faultline.results.campaign.CampaignMerge} uses it to merge the shards of several machines.
  * All reports are generated from it and from the files of earlier campaigns in the same base
  * directory.

@@ -10,8 +10,8 @@
  *
  * <p>A revision that no client has seen matches any value, as does a read of a past revision that
  * the model has not kept. If a comparison depends on such a revision, {@link
- * dev.faultline.workloads.requests.Choices} explores both results. A short lease is assumed to
- * exist until a response shows that it has expired.
+ * dev.faultline.workloads.requests.ChoiceEnumerator} explores both results. A short lease is
+ * assumed to exist until a response shows that it has expired.
  */
 @NullMarked
 package dev.faultline.workloads.requests;

@@ -14,9 +14,9 @@
  * the clock, the disk and the network. The driver calls {@link dev.faultline.raft.node.Node#step}
  * with all new events, or when {@link dev.faultline.raft.node.Node#nextDeadlineNanos} is reached.
  * Client futures complete within that call. Outgoing messages and writes go to the driver's {@link
- * dev.faultline.raft.node.Node.World}. A message may be delayed, duplicated or lost, and a
- * completed write comes back as an event. To simulate a crash, the driver stops stepping the node
- * and has its {@link dev.faultline.raft.log.LogDirectory} discard unsynced data.
+ * dev.faultline.raft.node.Node.Io}. A message may be delayed, duplicated or lost, and a completed
+ * write comes back as an event. To simulate a crash, the driver stops stepping the node and has its
+ * {@link dev.faultline.raft.log.LogDirectory} discard unsynced data.
  *
  * <p>Except for {@code NodeRuntime} and its components, no code in this package, the store, the log
  * storage or the etcd API reads a clock, starts a thread, generates random numbers or iterates in a
