@@ -45,7 +45,7 @@ class LooksAtTheClockTest {
   @Test
   void aQueue() {
     show("queue", LongHistories.of(OneKey.model("queue"), MANY, 4, new Random(1)));
-    assertThat(looking).contains("Operations.callOf", "Operations.isOrder");
+    assertThat(looking).contains("Operations.callOf", "Operations.isLinearization");
   }
 
   @Test
@@ -53,13 +53,13 @@ class LooksAtTheClockTest {
     show(
         "set",
         sequential(i -> i < MANY - 2 ? ok("add", i, "null") : ok("contains", i - 2, "true")));
-    assertThat(looking).contains("Operations.callOf", "Operations.isOrder");
+    assertThat(looking).contains("Operations.callOf", "Operations.isLinearization");
   }
 
   @Test
   void aMutex() {
     show("mutex", sequential(i -> ok(i % 2 == 0 ? "acquire" : "release", "null", "null")));
-    assertThat(looking).contains("Operations.callOf", "Operations.isOrder");
+    assertThat(looking).contains("Operations.callOf", "Operations.isLinearization");
   }
 
   @Test
@@ -94,7 +94,7 @@ class LooksAtTheClockTest {
             "Timeline.<init>",
             "Timeline.assignSlots",
             "Operations.events",
-            "Operations.isOrder");
+            "Operations.isLinearization");
   }
 
   @Test
@@ -102,14 +102,14 @@ class LooksAtTheClockTest {
     show("cas-register", LongHistories.of(OneKey.model("cas-register"), MANY, 4, new Random(1)));
     assertThat(looking)
         .contains(
-            "ZoneAlgorithm.writers",
-            "ZoneAlgorithm.happenings",
-            "ZoneAlgorithm.chains",
+            "ZoneAlgorithm.indexWriters",
+            "ZoneAlgorithm.markEffectiveOperations",
+            "ZoneAlgorithm.orderChains",
             "ZoneAlgorithm.fillBlocks",
             "BlockLayout.<init>",
             "BlockLayout.order",
             "BlockLayout.refusalsFit",
-            "Operations.isOrder");
+            "Operations.isLinearization");
   }
 
   @Test
