@@ -559,7 +559,7 @@ final class JavaKernel implements Kernel {
 
   @Override
   public int counter() {
-    return files.open(new EventFd(currentProcess(), 0, /* isOneByOne= */ false));
+    return files.open(new EventFd(currentProcess(), 0, /* isSemaphore= */ false));
   }
 
   @Override
