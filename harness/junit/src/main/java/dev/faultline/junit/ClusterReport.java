@@ -6,8 +6,8 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.Availability;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
-import dev.faultline.harness.run.Run;
-import dev.faultline.harness.run.RunRequest;
+import dev.faultline.harness.run.report.RunMetadata;
+import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FaultAvailability;
@@ -66,7 +66,7 @@ record ClusterReport(
         RunSummary.VERSION,
         scenario.name(),
         scenario.seed().toString(),
-        Run.VERSION,
+        RunMetadata.VERSION,
         recorded.begun(),
         Duration.between(recorded.begun(), Instant.now()).toNanos(),
         request.system().name(),

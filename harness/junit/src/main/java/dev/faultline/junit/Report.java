@@ -15,20 +15,20 @@ import java.util.function.Supplier;
 /** The result of a run: its verdict, the evidence, and the location of its files. Immutable. */
 public final class Report {
 
-  private final Supplier<dev.faultline.harness.run.RunReport> run;
+  private final Supplier<dev.faultline.harness.run.report.RunReport> run;
 
-  Report(dev.faultline.harness.run.RunReport run) {
+  Report(dev.faultline.harness.run.report.RunReport run) {
     this(() -> run);
   }
 
   /**
    * Creates a report whose run is supplied lazily. The run must finish before the report is read.
    */
-  Report(Supplier<dev.faultline.harness.run.RunReport> run) {
+  Report(Supplier<dev.faultline.harness.run.report.RunReport> run) {
     this.run = run;
   }
 
-  dev.faultline.harness.run.RunReport run() {
+  dev.faultline.harness.run.report.RunReport run() {
     return run.get();
   }
 

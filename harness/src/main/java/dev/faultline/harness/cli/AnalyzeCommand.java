@@ -1,7 +1,7 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.harness.run.Reanalysis;
-import dev.faultline.harness.run.RunReport;
+import dev.faultline.harness.run.report.Reanalysis;
+import dev.faultline.harness.run.report.RunReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.faultline.harness.campaign.CampaignTime;
 import dev.faultline.harness.campaign.Resumption;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.run.OutputDirectoryException;
-import dev.faultline.harness.run.Run;
+import dev.faultline.harness.run.report.RunMetadata;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.nemeses.plan.HumanDuration;
@@ -244,7 +244,7 @@ final class CampaignCommand extends FaultlineCommand {
         Campaign.VERSION,
         file.name(),
         seed.toString(),
-        Run.VERSION,
+        RunMetadata.VERSION,
         label,
         Instant.now(),
         null,

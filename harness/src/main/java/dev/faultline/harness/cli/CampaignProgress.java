@@ -2,7 +2,7 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.campaign.CampaignRunner;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
-import dev.faultline.harness.run.RunListener;
+import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignCell;
 import dev.faultline.results.campaign.CampaignComparison;

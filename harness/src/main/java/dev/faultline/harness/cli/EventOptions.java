@@ -3,7 +3,7 @@ package dev.faultline.harness.cli;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.commands.CommandFiles;
-import dev.faultline.harness.run.RunRequest;
+import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.plan.HumanDuration;
 import java.io.IOException;

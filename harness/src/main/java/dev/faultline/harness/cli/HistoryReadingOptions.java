@@ -4,7 +4,7 @@ import dev.faultline.checkers.history.EventMember;
 import dev.faultline.checkers.history.EventOrder;
 import dev.faultline.checkers.history.HistoryFormat;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.run.Checkers;
+import dev.faultline.harness.run.report.Checkers;
 import dev.faultline.nemeses.NearestName;
 import java.util.Collection;
 import java.util.Iterator;

@@ -16,7 +16,7 @@ import dev.faultline.harness.hunt.MethodCoverageFile;
 import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.hunt.RegressionReplay;
 import dev.faultline.harness.run.OutputDirectoryException;
-import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.HostSettings;

@@ -1,7 +1,7 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.run.Run;
+import dev.faultline.harness.run.report.RunMetadata;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.text.ControlCharacters;
@@ -192,7 +192,7 @@ public final class Main {
   private static CommandLine configure(CommandLine commandLine) {
     CommandSpec root = commandLine.getCommandSpec();
     root.versionProvider(
-        () -> new String[] {"faultline " + Run.VERSION + " on Java " + Runtime.version()});
+        () -> new String[] {"faultline " + RunMetadata.VERSION + " on Java " + Runtime.version()});
 
     root.subcommands()
         .values()

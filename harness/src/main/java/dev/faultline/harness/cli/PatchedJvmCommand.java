@@ -4,7 +4,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.process.ParentDeathSignal;
-import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.programs.PatchedJvm;

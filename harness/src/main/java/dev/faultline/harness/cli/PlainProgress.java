@@ -1,6 +1,6 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.harness.run.RunListener;
+import dev.faultline.harness.run.events.RunListener;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;

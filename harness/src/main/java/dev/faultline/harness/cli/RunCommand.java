@@ -2,12 +2,12 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
-import dev.faultline.harness.run.IgnoredOptions;
-import dev.faultline.harness.run.ReplayCheck;
 import dev.faultline.harness.run.Run;
-import dev.faultline.harness.run.RunReport;
-import dev.faultline.harness.run.RunRequest;
-import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.report.RunReport;
+import dev.faultline.harness.run.setup.IgnoredOptions;
+import dev.faultline.harness.run.setup.ReplayCheck;
+import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import java.io.IOException;

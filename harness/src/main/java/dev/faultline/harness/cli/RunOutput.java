@@ -1,7 +1,7 @@
 package dev.faultline.harness.cli;
 
-import dev.faultline.harness.run.RunListener;
-import dev.faultline.harness.run.RunReport;
+import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ScreenText;

@@ -1,7 +1,7 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.shrink.FindingShrinker;
 import dev.faultline.harness.shrink.FindingShrinker.MinimizedFinding;
 import dev.faultline.harness.shrink.StoredFinding;

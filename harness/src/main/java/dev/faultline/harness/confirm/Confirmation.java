@@ -1,7 +1,7 @@
 package dev.faultline.harness.confirm;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.run.RunReport;
+import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.vary.Candidate;

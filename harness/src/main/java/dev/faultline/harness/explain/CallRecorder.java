@@ -2,8 +2,8 @@ package dev.faultline.harness.explain;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.Platform;
-import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.simulation.InjectedFault;
 import dev.faultline.harness.simulation.TraceEvent;
 import dev.faultline.harness.simulation.Tracer;

@@ -7,7 +7,7 @@ import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.explain.wire.ByteText;
-import dev.faultline.harness.run.RunReport;
+import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.FindingShrinker;
 import dev.faultline.harness.shrink.FindingShrinker.MinimizedFinding;

@@ -6,7 +6,7 @@ import static dev.faultline.nemeses.fault.StandardFault.MEMBER;
 
 import com.google.common.collect.Maps;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.Workloads;

@@ -6,7 +6,7 @@ import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
 import static dev.faultline.nemeses.fault.StandardFault.RESET;
 import static dev.faultline.nemeses.fault.StandardFault.SLOW;
 
-import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.Role;

@@ -14,7 +14,7 @@ import static dev.faultline.nemeses.fault.StandardFault.SLOW;
 
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.Platform;
-import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;

@@ -8,6 +8,12 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.interpreter.HistoryRecorder;
 import dev.faultline.harness.interpreter.Recorder;
+import dev.faultline.harness.run.events.ChaosSource;
+import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.lifecycle.Interruptions;
+import dev.faultline.harness.run.lifecycle.RunEnvironment;
+import dev.faultline.harness.run.report.RunReport;
+import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.compare.MetricsCollector;
 import dev.faultline.results.compare.RunMetric;
@@ -26,10 +32,6 @@ import org.jspecify.annotations.Nullable;
  * any thread. The cluster is stopped regardless of how {@code execute} ends.
  */
 public final class Run {
-
-  /** The version of Faultline, or "development" if the classes are not loaded from a jar. */
-  public static final String VERSION =
-      Optional.ofNullable(Run.class.getPackage().getImplementationVersion()).orElse("development");
 
   private final RunRequest request;
   private final RunListener listener;

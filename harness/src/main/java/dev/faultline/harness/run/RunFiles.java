@@ -12,6 +12,9 @@ import dev.faultline.harness.ledger.OrphanSweeper;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.nemesis.FaultSweeper;
 import dev.faultline.harness.process.ProcessSweeper;
+import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -35,7 +38,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Manages the files of a run: ledgers, the run directory, and the nodes' data. */
-record RunFiles(RunRequest request, RunListener listener) {
+public record RunFiles(RunRequest request, RunListener listener) {
 
   void sweepOrphans() throws EnvironmentException {
     try {
@@ -71,7 +74,7 @@ record RunFiles(RunRequest request, RunListener listener) {
   }
 
   /** Creates the run directory and stores the resolved scenario and the fault plan in it. */
-  RunDirectory createDirectory(Instant started) throws EnvironmentException {
+  public RunDirectory createDirectory(Instant started) throws EnvironmentException {
     try {
       RunDirectory directory =
           RunDirectory.prepare(request.runsDirectory(), request.scenario().name(), started);

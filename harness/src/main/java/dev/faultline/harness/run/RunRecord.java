@@ -3,6 +3,7 @@ package dev.faultline.harness.run;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
+import dev.faultline.harness.run.lifecycle.ClusterPhase;
 import java.util.List;
 
 /**

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.results.ExitCode;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -2,6 +2,12 @@ package dev.faultline.harness.run;
 
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.report.DeterminismWarning;
+import dev.faultline.harness.run.report.RunMetadata;
+import dev.faultline.harness.run.report.RunReport;
+import dev.faultline.harness.run.setup.ProgramChecksums;
+import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.text.FullDisk;
@@ -53,7 +59,7 @@ final class RunStore {
             Optional.of(request.links().label()),
             run.cluster().systemVersion(),
             request.plan().kinds(),
-            Run.VERSION,
+            RunMetadata.VERSION,
             started,
             elapsed,
             run.cluster().health(),

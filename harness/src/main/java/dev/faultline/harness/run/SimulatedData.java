@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.results.RunDirectory;
 import java.io.Closeable;

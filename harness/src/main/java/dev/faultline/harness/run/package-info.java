@@ -13,10 +13,10 @@
  * recover. The workload's verdict is VALID only if the reads could have revealed a violation
  * ({@code Observations}).
  *
- * <p>A {@link dev.faultline.harness.run.RunEnvironment} supplies time, threads and the cluster.
- * {@link dev.faultline.harness.run.LocalEnvironment} uses the real machine, and is the only place
- * where a run blocks. Tests execute whole runs in virtual time on a single thread; see {@code
- * RunLifecycleTest} and {@code ClusterPhaseTest}.
+ * <p>A {@link dev.faultline.harness.run.lifecycle.RunEnvironment} supplies time, threads and the
+ * cluster. {@link dev.faultline.harness.run.LocalEnvironment} uses the real machine, and is the
+ * only place where a run blocks. Tests execute whole runs in virtual time on a single thread; see
+ * {@code RunLifecycleTest} and {@code ClusterPhaseTest}.
  */
 @NullMarked
 package dev.faultline.harness.run;

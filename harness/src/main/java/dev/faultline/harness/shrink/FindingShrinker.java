@@ -1,7 +1,7 @@
 package dev.faultline.harness.shrink;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.run.RunReport;
+import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.shrink.ShrinkSearch.Attempts;
 import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.harness.story.Story;

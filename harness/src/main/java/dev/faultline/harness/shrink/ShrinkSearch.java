@@ -2,7 +2,7 @@ package dev.faultline.harness.shrink;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;

@@ -9,7 +9,7 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.logs.LogsChecker;
-import dev.faultline.harness.run.NemesisEvents;
+import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.harness.story.Story.StoryStep.Importance;
 import dev.faultline.results.FaultDescription;
 import dev.faultline.results.LeaderTimeline;

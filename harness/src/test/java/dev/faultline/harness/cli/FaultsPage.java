@@ -9,7 +9,7 @@ import dev.faultline.harness.cluster.CapabilityTable.Requirement;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.DiskFaultSupport;
 import dev.faultline.harness.cluster.Platform;
-import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.harness.cli.RunOutput.LiveProgress;
-import dev.faultline.harness.run.RunListener;
+import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;

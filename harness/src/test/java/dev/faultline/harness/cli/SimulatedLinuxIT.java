@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.faultline.harness.run.Reanalysis;
+import dev.faultline.harness.run.report.Reanalysis;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

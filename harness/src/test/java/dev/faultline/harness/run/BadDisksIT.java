@@ -7,6 +7,7 @@ import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.DiskFaultSupport;
 import dev.faultline.harness.docker.NeedsDocker;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;

@@ -25,35 +25,35 @@ import org.jspecify.annotations.Nullable;
  * Three nodes, led by n1 unless a test says otherwise, that do at once what they are told; tests
  * switch off what they need.
  */
-class HealthyCluster implements ManagedCluster {
+public class HealthyCluster implements ManagedCluster {
 
   private final Map<String, NodeCondition> conditions = new HashMap<>();
   private Map<Link, LinkState> links = Map.of();
 
   /** The highest index that n3 applies, however much is committed. */
-  long appliedByThird = Long.MAX_VALUE;
+  public long appliedByThird = Long.MAX_VALUE;
 
   /** Whether nodes tell how they stand. */
-  boolean tellsStatus = true;
+  public boolean tellsStatus = true;
 
   /** Whether nodes say who leads, and what they have applied. */
-  boolean namesLeader = true;
+  public boolean namesLeader = true;
 
-  String leader = "n1";
+  public String leader = "n1";
 
-  long term = 1;
+  public long term = 1;
 
   /** Whether healthy links answer probes. */
-  boolean linksAnswer = true;
+  public boolean linksAnswer = true;
 
   /** Whether killing a node fails. */
-  boolean killFails;
+  public boolean killFails;
 
   /** The exception that status queries throw; null if they work. */
-  @Nullable RuntimeException statusDefect;
+  public @Nullable RuntimeException statusDefect;
 
   /** Whether a killed node can be started again. */
-  boolean startable = true;
+  public boolean startable = true;
 
   @Override
   public List<String> nodes() {
@@ -115,12 +115,12 @@ class HealthyCluster implements ManagedCluster {
     return CompletableFuture.completedFuture(now(node));
   }
 
-  final NodeCondition now(String node) {
+  public final NodeCondition now(String node) {
     return conditions.getOrDefault(node, NodeCondition.RUNNING);
   }
 
   /** Tells whether {@code node} can speak with most nodes, itself included, in both directions. */
-  final boolean reachesMajority(String node) {
+  public final boolean reachesMajority(String node) {
     long reached =
         nodes().stream().filter(peer -> peer.equals(node) || reaches(new Link(node, peer))).count();
     return 2 * reached > nodes().size();
@@ -134,7 +134,7 @@ class HealthyCluster implements ManagedCluster {
     return state(link).cut();
   }
 
-  final LinkState state(Link link) {
+  public final LinkState state(Link link) {
     return links.getOrDefault(link, LinkState.HEALTHY);
   }
 

@@ -9,6 +9,7 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.coordination.LockChecker;
 import dev.faultline.harness.hunt.HuntedRun;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.nemesis.FaultRecord;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;

@@ -3,6 +3,8 @@ package dev.faultline.harness.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
+import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;

@@ -6,6 +6,7 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.faultline.harness.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.history.Event;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;

@@ -9,7 +9,7 @@ import dev.faultline.checkers.history.HistoryLines;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.hunt.Hunt;
 import dev.faultline.harness.hunt.HuntedRun;
-import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;

@@ -1,0 +1,367 @@
+package dev.faultline.harness.run.health;
+
+import com.google.common.base.Throwables;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
+import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.loop.Defects;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.StageFailure;
+import dev.faultline.harness.loop.TimedCall;
+import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.nemeses.Role;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Polls the status of a cluster's nodes in order to wait for a leader, detect leader changes, and
+ * wait for recovery. Confined to the scheduler's thread.
+ */
+public final class ClusterWatch {
+
+  /**
+   * The minimum number of polls before a timeout. If the harness itself was suspended, it must not
+   * blame the system for the elapsed time.
+   */
+  private static final int MIN_POLLS = 10;
+
+  /** Systems without terms report 0 or 1 for every leader; see {@link NodeStatus#of}. */
+  private static final long MAX_PLACEHOLDER_TERM = 1;
+
+  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration STATUS_TIMEOUT = Duration.ofMillis(1_500);
+
+  private final Scheduler scheduler;
+  private final ManagedCluster cluster;
+  private final List<String> clientNodes;
+  private final Map<String, NodeStatus> claimedLeaders = new HashMap<>();
+  private Optional<NodeStatus> leader = Optional.empty();
+  private boolean watching;
+  private boolean lacksTerms;
+  private @Nullable String abandonReason;
+
+  public ClusterWatch(Scheduler scheduler, ManagedCluster cluster) {
+    this.scheduler = scheduler;
+    this.cluster = cluster;
+    this.clientNodes = cluster.roles().clientNodes();
+  }
+
+  /** Queries the status of every client node. Completes when each has responded or timed out. */
+  public CompletionStage<ClusterView> pollStatus() {
+    return pollStatus(clientNodes);
+  }
+
+  private CompletionStage<ClusterView> pollStatus(List<String> nodes) {
+    return queryAll(nodes, STATUS_TIMEOUT, "status of ", cluster::status)
+        .thenApply(responses ->
+            new ClusterView(
+                responses.values().stream()
+                    .filter(response -> !response.isCompletedExceptionally())
+                    .map(CompletableFuture::resultNow)
+                    .toList(),
+                responses.values().stream()
+                    .filter(response -> response.state() == Future.State.FAILED)
+                    .map(response -> StageFailure.cause(response.exceptionNow()))
+                    .filter(Defects::isProgrammingError)
+                    .findFirst()));
+  }
+
+  /**
+   * Sends a query to each of {@code nodes}. Completes with the outcome per node when each has
+   * responded or timed out.
+   *
+   * @param description describes the query in timeout messages, where it precedes the node's name
+   */
+  <A> CompletionStage<Map<String, CompletableFuture<A>>> queryAll(
+      List<String> nodes,
+      Duration timeout,
+      String description,
+      Function<String, CompletionStage<A>> query) {
+    Map<String, CompletableFuture<A>> responses =
+        Maps.toMap(
+            nodes,
+            node ->
+                TimedCall.withTimeout(
+                    scheduler, timeout, description + node, () -> query.apply(node)));
+    return CompletableFuture.allOf(
+            responses.values().stream()
+                .map(response -> response.handle((unused, unused2) -> ""))
+                .toArray(CompletableFuture[]::new))
+        .thenApply(unused -> responses);
+  }
+
+  /**
+   * Polls with {@code poll} until {@code unmetCondition} returns an empty string for the result,
+   * and completes with that result. After {@code timeout} has elapsed, fails with a {@link
+   * TimeoutException} whose message is the last complaint.
+   */
+  public <V> CompletionStage<V> until(
+      Supplier<CompletionStage<V>> poll, Duration timeout, Function<V, String> unmetCondition) {
+    CompletableFuture<V> satisfied = new CompletableFuture<>();
+    long deadlineNanos = scheduler.nowNanos() + timeout.toNanos();
+    pollUntil(poll, deadlineNanos, 1, unmetCondition, satisfied);
+    return satisfied;
+  }
+
+  private <V> void pollUntil(
+      Supplier<CompletionStage<V>> poll,
+      long deadlineNanos,
+      int polls,
+      Function<V, String> unmetCondition,
+      CompletableFuture<V> satisfied) {
+    poll.get()
+        .thenAccept(view -> {
+          String unmet = unmetCondition.apply(view);
+          if (unmet.isEmpty()) {
+            satisfied.complete(view);
+          } else if (abandonReason != null) {
+            satisfied.completeExceptionally(new CancellationException(abandonReason));
+          } else if (scheduler.nowNanos() >= deadlineNanos && polls >= MIN_POLLS) {
+            satisfied.completeExceptionally(new TimeoutException(unmet));
+          } else {
+            scheduler.after(
+                POLL_INTERVAL.toNanos(),
+                () -> pollUntil(poll, deadlineNanos, polls + 1, unmetCondition, satisfied));
+          }
+        })
+        .exceptionally(defect -> {
+          satisfied.completeExceptionally(defect);
+          return null;
+        });
+  }
+
+  /**
+   * Runs the health check of {@code nodes} once, and describes the failures for which {@code
+   * isRelevant} is true. Completes with an empty string if there are none.
+   */
+  public CompletionStage<String> describeUnhealthy(
+      List<String> nodes, Predicate<Throwable> isRelevant) {
+
+    return queryAll(nodes, HEALTH_TIMEOUT, "health of ", cluster::checkHealth)
+        .thenApply(responses ->
+            responses.entrySet().stream()
+                .filter(response -> response.getValue().isCompletedExceptionally())
+                .filter(response -> isRelevant.test(response.getValue().exceptionNow()))
+                .map(response ->
+                    response.getKey()
+                        + " is not healthy: "
+                        + Throwables.getRootCause(response.getValue().exceptionNow()).getMessage())
+                .collect(Collectors.joining("; ")));
+  }
+
+  /**
+   * Completes when all nodes of {@code roles} are healthy, and those of each role that reports its
+   * leader follow the same one. Fails like {@link #until}.
+   */
+  public CompletionStage<?> untilReady(List<Role> roles, Duration timeout) {
+    return untilReady(roles, timeout, ImmutableSet.of());
+  }
+
+  /** Like {@link #untilReady(List, Duration)}, but does not wait for {@code damaged} nodes. */
+  CompletionStage<?> untilReady(List<Role> roles, Duration timeout, Set<String> damaged) {
+    return until(() -> describeUnready(roles, damaged), timeout, unmet -> unmet);
+  }
+
+  private CompletionStage<String> describeUnready(List<Role> roles, Set<String> damaged) {
+    CompletionStage<String> unmet = CompletableFuture.completedFuture("");
+    for (Role role : roles) {
+      List<String> expected =
+          role.nodes().stream().filter(node -> !damaged.contains(node)).toList();
+      CompletionStage<String> roleUnmet =
+          describeUnhealthy(expected, failure -> true)
+              .thenCompose(unhealthy ->
+                  unhealthy.isEmpty() && role.reportsLeader()
+                      ? pollStatus(role.nodes())
+                          .thenApply(view -> view.without(damaged).unmetCondition(1, expected))
+                          .thenApply(missing ->
+                              missing.isEmpty() ? "" : "in " + role.name() + ", " + missing)
+                      : CompletableFuture.completedFuture(unhealthy));
+      unmet = unmet.thenCombine(roleUnmet, (first, next) -> first.isEmpty() ? next : first);
+    }
+    return unmet;
+  }
+
+  public boolean isAbandoned() {
+    return abandonReason != null;
+  }
+
+  /** Cancels every pending {@link #until} after its next poll. */
+  public void abandon(String reason) {
+    abandonReason = reason;
+  }
+
+  /**
+   * Starts polling for leader changes.
+   *
+   * @param onChange receives each new leader
+   * @param onEnd receives a leader's first observed status once it no longer claims leadership. A
+   *     partitioned leader may keep claiming it long after another was elected.
+   */
+  public void watchLeader(Consumer<NodeStatus> onChange, Consumer<NodeStatus> onEnd) {
+    watching = true;
+    watchOnce(onChange, onEnd);
+  }
+
+  private void watchOnce(Consumer<NodeStatus> onChange, Consumer<NodeStatus> onEnd) {
+    if (!watching) {
+      return;
+    }
+    pollStatus()
+        .whenComplete((view, unused) -> {
+          view.statuses().forEach(status -> detectStepDown(status, onEnd));
+          view.leader().ifPresent(found -> detectLeaderChange(found, view, onChange));
+          scheduler.after(POLL_INTERVAL.toNanos(), () -> watchOnce(onChange, onEnd));
+        });
+  }
+
+  private void detectStepDown(NodeStatus status, Consumer<NodeStatus> onEnd) {
+    NodeStatus earlierClaim = claimedLeaders.get(status.node());
+    if (watching
+        && earlierClaim != null
+        && !(status.claimsLeadership() && status.term() == earlierClaim.term())) {
+      claimedLeaders.remove(status.node());
+      onEnd.accept(earlierClaim);
+    }
+  }
+
+  private void detectLeaderChange(
+      NodeStatus found, ClusterView view, Consumer<NodeStatus> onChange) {
+    if (leader.isPresent() && !supersedes(found, leader.get(), view)) {
+      return; // The same leader, or a stale one that does not yet know that it was replaced.
+    }
+    lacksTerms = leader.isPresent() && leader.get().term() == found.term();
+    leader = Optional.of(found);
+    if (watching) {
+      claimedLeaders.put(found.node(), found);
+      onChange.accept(found);
+    }
+  }
+
+  /**
+   * Returns whether {@code found} replaces {@code last} as leader. In a system without terms, it
+   * does so once {@code last} no longer claims leadership.
+   *
+   * <p>In a system with terms, a second leader of the same term is ignored until it reports a later
+   * one. etcd reports the term of the last entry that it applied, so a new leader shows its
+   * predecessor's term until its own first entry is committed.
+   */
+  private static boolean supersedes(NodeStatus found, NodeStatus last, ClusterView view) {
+    return found.term() > last.term()
+        || (found.term() == last.term()
+            && found.term() <= MAX_PLACEHOLDER_TERM
+            && view.statuses().stream()
+                .filter(NodeStatus::claimsLeadership)
+                .noneMatch(status -> status.node().equals(last.node())));
+  }
+
+  /** Returns whether the current leader reports the same term as its predecessor. */
+  public boolean lacksTerms() {
+    return lacksTerms;
+  }
+
+  public void stopWatching() {
+    watching = false;
+  }
+
+  public Optional<NodeStatus> leader() {
+    return leader;
+  }
+
+  /**
+   * The statuses of a cluster's nodes from one poll.
+   *
+   * @param statuses one status for each node that responded
+   * @param defect a programming error that one of the queries threw
+   */
+  public record ClusterView(List<NodeStatus> statuses, Optional<Throwable> defect) {
+
+    public ClusterView {
+      statuses = List.copyOf(statuses);
+    }
+
+    public Optional<NodeStatus> leader() {
+      return statuses.stream()
+          .filter(NodeStatus::claimsLeadership)
+          .max(Comparator.comparingLong(NodeStatus::term));
+    }
+
+    /** Leaves out the statuses of {@code damaged} nodes, unless one of them is the only leader. */
+    ClusterView without(Set<String> damaged) {
+      boolean hasOtherLeader =
+          statuses.stream()
+              .anyMatch(status -> status.claimsLeadership() && !damaged.contains(status.node()));
+      return new ClusterView(
+          statuses.stream()
+              .filter(status ->
+                  !damaged.contains(status.node())
+                      || (status.claimsLeadership() && !hasOtherLeader))
+              .toList(),
+          defect);
+    }
+
+    long highestCommit() {
+      return statuses.stream().mapToLong(NodeStatus::commitIndex).max().orElse(0);
+    }
+
+    private List<NodeStatus> notFollowing() {
+      String leaderName = leader().map(NodeStatus::node).orElse("");
+      return statuses.stream()
+          .filter(status ->
+              !leaderName.equals(status.leader()) && !NodeStatus.UNNAMED.equals(status.leader()))
+          .toList();
+    }
+
+    /**
+     * Describes what is still missing before all {@code nodes} follow one leader and have applied
+     * {@code index}. Returns an empty string if nothing is missing.
+     */
+    public String unmetCondition(long index, List<String> nodes) {
+      List<String> silent =
+          nodes.stream()
+              .filter(node -> statuses.stream().noneMatch(status -> status.node().equals(node)))
+              .toList();
+      List<String> missing = new ArrayList<>();
+      if (!silent.isEmpty()) {
+        missing.add("no answer from " + String.join(", ", silent));
+      }
+      if (leader().isEmpty()) {
+        missing.add("no node leads");
+      } else if (!notFollowing().isEmpty()) {
+        missing.add(
+            leader().get().node()
+                + " leads, but not for "
+                + String.join(", ", notFollowing().stream().map(NodeStatus::node).toList()));
+      }
+      statuses.stream()
+          .filter(status -> status.appliedIndex() < index)
+          .map(status ->
+              String.format(
+                  Locale.ROOT,
+                  "%s has applied %,d of %,d entries",
+                  status.node(),
+                  status.appliedIndex(),
+                  index))
+          .forEach(missing::add);
+      return String.join("; ", missing);
+    }
+  }
+}

@@ -1,0 +1,395 @@
+package dev.faultline.harness.run.health;
+
+import com.google.common.base.Throwables;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.harness.interpreter.FinishedOperation;
+import dev.faultline.harness.loop.Defects;
+import dev.faultline.harness.run.health.ClusterWatch.ClusterView;
+import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.Cluster;
+import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.log.LogOperation;
+import dev.faultline.workloads.objects.QueueOperation;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Waits until the cluster has observably recovered after all faults were healed: there is one
+ * leader, and every node has applied the highest index known to be committed at the time of
+ * healing. If nodes do not report their applied index, the leader must accept a write over a new
+ * connection.
+ *
+ * <p>If nodes report no status at all, as many of them as {@linkplain ServiceBaseline before the
+ * faults} must accept a write, serve a read, and respond.
+ *
+ * <p>All this applies to the nodes that get clients. Any other role must first be as ready as it
+ * was at the start. Confined to the scheduler's thread.
+ */
+public final class RecoveryWait {
+
+  /**
+   * The key for probe operations. No workload uses it, so the probes need not appear in the
+   * history.
+   */
+  private static final String PROBE_KEY = "faultline-recovery";
+
+  private static final Operation READ = new Operation.Read(PROBE_KEY);
+
+  private final Cluster cluster;
+
+  /** The nodes that get clients. */
+  private final List<String> nodes;
+
+  private final ClientFactory clients;
+  private final ClusterWatch watch;
+  private final Duration probeTimeout;
+  private final Operation fallback;
+  private final ServiceBaseline baseline;
+
+  /** The nodes on which the probe succeeded when the run began. */
+  private final Set<String> probeWorksOn = new LinkedHashSet<>();
+
+  /** The best service that each node has given to the workload's clients since healing. */
+  private final Map<String, ServiceLevel> levelsSinceHealing = new LinkedHashMap<>();
+
+  private long healedNanos = Long.MAX_VALUE;
+  private long probeValue;
+  private Set<String> damaged = ImmutableSet.of();
+  private Optional<String> inconclusiveReason = Optional.empty();
+  private List<String> notServing = List.of();
+
+  /**
+   * The result of a probe on one node.
+   *
+   * @param error empty if the probe succeeded
+   * @param isDefect whether the error is a bug in the client
+   */
+  private record ProbeResult(Operation probe, ServiceLevel level, String error, boolean isDefect) {}
+
+  /**
+   * Creates a recovery check.
+   *
+   * @param fallback the probe operation for a system that supports neither writes nor messages; a
+   *     read if empty
+   */
+  public RecoveryWait(
+      Cluster cluster,
+      ClientFactory clients,
+      ClusterWatch watch,
+      Duration probeTimeout,
+      Optional<Operation> fallback) {
+    this.fallback = fallback.orElse(READ);
+    this.cluster = cluster;
+    this.nodes = cluster.roles().clientNodes();
+    this.clients = clients;
+    this.watch = watch;
+    this.probeTimeout = probeTimeout;
+    this.baseline = new ServiceBaseline(nodes.size());
+  }
+
+  /** Probes every node before any fault. Completes when all have responded or timed out. */
+  public CompletionStage<?> measureBaseline() {
+    if (reportsStatus()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (usesHealthChecks()) { // Every node has passed its health check during startup.
+      baseline.observe(nodes, ServiceLevel.READS);
+    }
+    Operation probe = nextProbe();
+    return probe(nodes, probe)
+        .thenAccept(results -> {
+          ServiceLevel level = ServiceLevel.requiredBy(probe);
+          probeWorksOn.addAll(nodesWith(level, results));
+          baseline.observe(probeWorksOn, level);
+          baseline.observe(nodesWith(ServiceLevel.RESPONDS, results), ServiceLevel.RESPONDS);
+        });
+  }
+
+  /** Takes an operation of the workload into account. */
+  public void observe(FinishedOperation finished) {
+    if (reportsStatus()) {
+      return;
+    }
+    if (healedNanos == Long.MAX_VALUE) {
+      baseline.observe(finished);
+    } else if (finished.invokedNanos() >= healedNanos) {
+      levelsSinceHealing.merge(
+          finished.node(),
+          ServiceLevel.shownBy(finished.operation(), finished.outcome()),
+          Comparators::max);
+    }
+  }
+
+  /** Ends the period in which the cluster's normal service is measured. */
+  public void faultsBegin() {
+    baseline.faultsBegin();
+  }
+
+  private boolean reportsStatus() {
+    return cluster.capabilities().contains(Capability.LEADER);
+  }
+
+  private boolean usesHealthChecks() {
+    return clients.supports().isEmpty();
+  }
+
+  /**
+   * Completes when the cluster has recovered, or after {@code timeout} with a {@link
+   * TimeoutException} that describes the unmet condition.
+   *
+   * @param damagedNodes the nodes whose data was corrupted, which need not recover
+   */
+  public CompletionStage<?> await(long nowNanos, Duration timeout, Set<String> damagedNodes) {
+    damaged = damagedNodes;
+    healedNanos = nowNanos;
+    return watch
+        .untilReady(cluster.roles().supporting(), timeout, damaged)
+        .thenCompose(unused -> {
+          CompletionStage<?> recovered =
+              reportsStatus()
+                  ? untilCaughtUp(timeout)
+                  : watch.until(this::probeAllNodes, timeout, this::shortfall);
+          return recovered;
+        });
+  }
+
+  /** Returns why the last failed check is inconclusive, or empty if it is conclusive. */
+  public Optional<String> inconclusiveReason() {
+    return inconclusiveReason;
+  }
+
+  /** Returns the nodes that served no probe in the last check. */
+  public List<String> notServing() {
+    return notServing;
+  }
+
+  private List<String> undamaged(List<String> nodes) {
+    return nodes.stream().filter(node -> !damaged.contains(node)).toList();
+  }
+
+  private CompletionStage<ClusterView> pollStatus() {
+    return watch.pollStatus().thenApply(view -> view.without(damaged));
+  }
+
+  private CompletionStage<?> untilCaughtUp(Duration timeout) {
+    return pollStatus()
+        .thenCompose(atHeal -> {
+          long target = Math.max(atHeal.highestCommit(), 1);
+          return watch.until(
+              this::pollStatus,
+              timeout,
+              view -> {
+                inconclusiveReason =
+                    view.defect().map(defect -> "the status query threw " + defect);
+                return view.unmetCondition(target, undamaged(nodes));
+              });
+        })
+        .thenCompose(view ->
+            view.leader().orElseThrow().reportsAppliedIndex()
+                    || !(usesHealthChecks() || isSupported(probeOperation()))
+                ? CompletableFuture.<Map<String, ProbeResult>>completedFuture(null)
+                : watch.until(
+                    this::probeLeader, timeout, results -> describe(failed(results), results)));
+  }
+
+  /**
+   * Attempts a write on the leader. The leader is looked up on every attempt, because a replaced
+   * leader may reject writes.
+   */
+  private CompletionStage<Map<String, ProbeResult>> probeLeader() {
+    return pollStatus()
+        .thenCompose(view ->
+            probe(view.leader().map(NodeStatus::node).map(List::of).orElse(nodes), nextProbe()));
+  }
+
+  /** Attempts a write on every node. If enough accept it, attempts a read on the others. */
+  private CompletionStage<Map<String, ProbeResult>> probeAllNodes() {
+    Map<String, ServiceLevel> seenByClients = new LinkedHashMap<>(levelsSinceHealing);
+    Operation probe = nextProbe();
+    return probe(nodes, probe)
+        .thenCompose(first -> {
+          Map<String, ProbeResult> results = new LinkedHashMap<>(first);
+          // A probe that never worked on a node proves nothing. The workload's operations do.
+          seenByClients.forEach((node, level) -> {
+            if (!probeWorksOn.contains(node)) {
+              results.computeIfPresent(
+                  node, (unused, probeResult) -> withLevelAtLeast(probeResult, level));
+            }
+          });
+          List<String> failed = failed(first);
+          if (failed.isEmpty()
+              || probe.isReadOnly()
+              || !isSupported(READ)
+              || hasTooFewAt(ServiceLevel.WRITES, results)) {
+            return CompletableFuture.completedFuture(results);
+          }
+          return probe(failed, READ)
+              .thenApply(reads -> {
+                reads.forEach((node, read) ->
+                    results.merge(
+                        node, read, (old, unused) -> withLevelAtLeast(read, old.level())));
+                return results;
+              });
+        });
+  }
+
+  private static ProbeResult withLevelAtLeast(ProbeResult probeResult, ServiceLevel level) {
+    return new ProbeResult(
+        probeResult.probe(),
+        Comparators.max(probeResult.level(), level),
+        probeResult.error(),
+        probeResult.isDefect());
+  }
+
+  /** Describes the highest level of service that too few nodes give; empty if there is none. */
+  private String shortfall(Map<String, ProbeResult> results) {
+    notServing = undamaged(nodesWithout(ServiceLevel.READS, results));
+    for (ServiceLevel level :
+        List.of(ServiceLevel.WRITES, ServiceLevel.READS, ServiceLevel.RESPONDS)) {
+      if (hasTooFewAt(level, results)) {
+        List<String> lacking = undamaged(nodesWithout(level, results));
+        List<String> regressed =
+            lacking.stream().filter(node -> baseline.servedAt(node, level)).toList();
+        String description = describe(regressed.isEmpty() ? lacking : regressed, results);
+        if (baseline.count(level) == 0) {
+          inconclusiveReason = Optional.of("no such operation succeeded earlier in the run either");
+        }
+        return description;
+      }
+    }
+    return "";
+  }
+
+  private boolean hasTooFewAt(ServiceLevel level, Map<String, ProbeResult> results) {
+    int required = baseline.count(level);
+    int exempt = (int) nodesWithout(level, results).stream().filter(damaged::contains).count();
+    required = Math.max(Math.min(required, 1), required - exempt);
+    if (level == ServiceLevel.WRITES) {
+      boolean canProbeWrites = !probeOperation().isReadOnly();
+      required = canProbeWrites ? Math.max(required, baseline.writesAttempted() ? 1 : 0) : 0;
+    } else {
+      required = Math.max(required, 1);
+    }
+    return nodesWith(level, results).size() < required;
+  }
+
+  /** Describes the failed probes of {@code nodes}, and notes whether a client bug caused one. */
+  private String describe(List<String> nodes, Map<String, ProbeResult> results) {
+    List<ProbeResult> failures = nodes.stream().map(results::get).filter(Objects::nonNull).toList();
+    inconclusiveReason =
+        failures.stream()
+            .filter(ProbeResult::isDefect)
+            .findFirst()
+            .map(probeResult -> "the client has a bug: " + probeResult.error());
+    return failures.isEmpty()
+        ? ""
+        : "no %s succeeded through %s (%s)"
+            .formatted(
+                failures.getFirst().probe().f(),
+                String.join(", ", nodes),
+                failures.getFirst().error());
+  }
+
+  private static List<String> failed(Map<String, ProbeResult> results) {
+    return select(
+        results,
+        probeResult ->
+            !probeResult.level().isAtLeast(ServiceLevel.requiredBy(probeResult.probe())));
+  }
+
+  private static List<String> nodesWith(ServiceLevel level, Map<String, ProbeResult> results) {
+    return select(results, probeResult -> probeResult.level().isAtLeast(level));
+  }
+
+  private static List<String> nodesWithout(ServiceLevel level, Map<String, ProbeResult> results) {
+    return select(results, probeResult -> !probeResult.level().isAtLeast(level));
+  }
+
+  private static List<String> select(
+      Map<String, ProbeResult> results, Predicate<ProbeResult> test) {
+    return List.copyOf(Maps.filterValues(results, test::test).keySet());
+  }
+
+  /** Sends {@code operation} to each of {@code nodes}, and completes with their answers. */
+  private CompletionStage<Map<String, ProbeResult>> probe(List<String> nodes, Operation operation) {
+    return watch
+        .queryAll(nodes, probeTimeout, "an operation through ", node -> invoke(node, operation))
+        .thenApply(outcomes -> {
+          Map<String, ProbeResult> results = new LinkedHashMap<>();
+          outcomes.forEach((node, outcome) -> results.put(node, toProbeResult(operation, outcome)));
+          return results;
+        });
+  }
+
+  private ProbeResult toProbeResult(Operation probe, CompletableFuture<Outcome> result) {
+    if (result.isCompletedExceptionally()) {
+      Throwable cause = Throwables.getRootCause(result.handle((unused, error) -> error).join());
+      boolean timedOut = cause instanceof TimeoutException;
+      return new ProbeResult(
+          probe,
+          ServiceLevel.NONE,
+          timedOut ? "no answer in time" : cause.toString(),
+          // Only a health check may fail with an exception; see the contract of Client.
+          usesHealthChecks() ? Defects.isProgrammingError(cause) : !timedOut);
+    }
+    ServiceLevel level = ServiceLevel.shownBy(probe, result.resultNow());
+    return switch (result.resultNow()) {
+      case Outcome.Ok unused -> new ProbeResult(probe, level, "", false);
+      case Outcome.Fail(OperationError error) -> failure(probe, level, error);
+      case Outcome.Info(OperationError error) -> failure(probe, level, error);
+    };
+  }
+
+  private ProbeResult failure(Operation probe, ServiceLevel level, OperationError error) {
+    return isSupported(probe) || usesHealthChecks()
+        ? new ProbeResult(probe, level, error.message(), Defects.isDefectCode(error.code()))
+        : new ProbeResult(probe, ServiceLevel.NONE, "nor did any operation of the workload", false);
+  }
+
+  private CompletionStage<Outcome> invoke(String node, Operation operation) {
+    return clients
+        .open(node)
+        .thenCompose(
+            client -> client.invoke(operation).whenComplete((unused, unused2) -> client.close()));
+  }
+
+  private Operation nextProbe() {
+    probeValue++;
+    return probeOperation();
+  }
+
+  /**
+   * Returns a probe operation that the clients support: a write, a log append, an enqueue, or else
+   * the fallback.
+   */
+  private Operation probeOperation() {
+    return Stream.<Operation>of(
+            new Operation.Write(PROBE_KEY, probeValue),
+            new LogOperation.Send(PROBE_KEY, probeValue),
+            new QueueOperation.Enqueue(PROBE_KEY, probeValue))
+        .filter(this::isSupported)
+        .findFirst()
+        .orElse(fallback);
+  }
+
+  private boolean isSupported(Operation operation) {
+    return clients.supports().stream().anyMatch(type -> type.isInstance(operation));
+  }
+}

@@ -1,0 +1,136 @@
+package dev.faultline.harness.run.health;
+
+import dev.faultline.harness.interpreter.FinishedOperation;
+import dev.faultline.workloads.client.Outcome;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The control for the recovery check: how many nodes gave each level of service before the first
+ * fault. A cluster has to return to that state, and to no better one.
+ *
+ * <p>It counts nodes instead of naming them, because leadership may move. For the same reason it
+ * counts only nodes that gave the service at the same time: two successive leaders are one writer.
+ * Confined to the event loop.
+ */
+final class ServiceBaseline {
+
+  /** A leader and its stale predecessor can both serve during a fault, but not three leaders. */
+  private static final int MIN_NODES_WITHOUT_LEADER = 3;
+
+  /**
+   * Consecutive successes on one node, which show that it served throughout this interval. With a
+   * single success, the interval is empty.
+   */
+  private record Streak(long firstCompletedNanos, long lastInvokedNanos) {
+
+    boolean covers(long nanos) {
+      return firstCompletedNanos <= nanos && nanos <= lastInvokedNanos;
+    }
+  }
+
+  /** The evidence for one level of service. */
+  private final class Evidence {
+    final Map<String, Streak> streaks = new LinkedHashMap<>();
+    final Set<String> nodes = new LinkedHashSet<>();
+    int count;
+
+    void add(FinishedOperation finished, boolean succeeded) {
+      if (!succeeded) {
+        streaks.remove(finished.node());
+        return;
+      }
+      if (!faultsBegan) {
+        nodes.add(finished.node());
+      }
+      if (count == clusterSize) {
+        return;
+      }
+      streaks.merge(
+          finished.node(),
+          new Streak(finished.completedNanos(), finished.invokedNanos()),
+          (old, now) ->
+              new Streak(
+                  old.firstCompletedNanos(),
+                  Math.max(old.lastInvokedNanos(), now.lastInvokedNanos())));
+      // The first fault may come before the slowest node is ready. Later evidence is therefore
+      // accepted too, if it shows that all nodes are alike.
+      int concurrent = maxConcurrentNodes();
+      boolean isEvidence =
+          !faultsBegan || (concurrent == clusterSize && clusterSize >= MIN_NODES_WITHOUT_LEADER);
+      count = Math.max(count, isEvidence ? Math.max(1, concurrent) : 1);
+    }
+
+    private int maxConcurrentNodes() {
+      int max = 0;
+      for (Streak latest : streaks.values()) {
+        int concurrent = 0;
+        for (Streak other : streaks.values()) {
+          concurrent += other.covers(latest.firstCompletedNanos()) ? 1 : 0;
+        }
+        max = Math.max(max, concurrent);
+      }
+      return max;
+    }
+  }
+
+  private final int clusterSize;
+  private final Map<ServiceLevel, Evidence> evidence = new EnumMap<>(ServiceLevel.class);
+  private boolean faultsBegan;
+  private boolean writesAttempted;
+
+  /** Creates an empty baseline for a cluster of {@code clusterSize} nodes. */
+  ServiceBaseline(int clusterSize) {
+    this.clusterSize = clusterSize;
+  }
+
+  private Evidence evidenceFor(ServiceLevel level) {
+    return evidence.computeIfAbsent(level, unused -> new Evidence());
+  }
+
+  /** Records that {@code nodes} all gave {@code level} in one round of probes. */
+  void observe(Collection<String> nodes, ServiceLevel level) {
+    evidenceFor(level).nodes.addAll(nodes);
+    evidenceFor(level).count = Math.max(evidenceFor(level).count, nodes.size());
+  }
+
+  void observe(FinishedOperation finished) {
+    ServiceLevel attempted = ServiceLevel.requiredBy(finished.operation());
+    writesAttempted |= attempted == ServiceLevel.WRITES;
+    boolean succeeded = finished.outcome() instanceof Outcome.Ok;
+    if (succeeded || !finished.wasServed()) { // A failed comparison says nothing about writes.
+      evidenceFor(attempted).add(finished, succeeded);
+    }
+    ServiceLevel shown = ServiceLevel.shownBy(finished.operation(), finished.outcome());
+    evidenceFor(ServiceLevel.RESPONDS).add(finished, shown != ServiceLevel.NONE);
+  }
+
+  void faultsBegin() {
+    faultsBegan = true;
+  }
+
+  /** Returns how many nodes gave {@code level} or a higher one at the same time. */
+  int count(ServiceLevel level) {
+    return evidence.entrySet().stream()
+        .filter(entry -> entry.getKey().isAtLeast(level))
+        .mapToInt(entry -> entry.getValue().count)
+        .max()
+        .orElse(0);
+  }
+
+  /** Returns whether {@code node} gave {@code level} or a higher one before the first fault. */
+  boolean servedAt(String node, ServiceLevel level) {
+    return evidence.entrySet().stream()
+        .anyMatch(
+            entry -> entry.getKey().isAtLeast(level) && entry.getValue().nodes.contains(node));
+  }
+
+  /** Returns whether the clients attempted any write. */
+  boolean writesAttempted() {
+    return writesAttempted;
+  }
+}

@@ -1,0 +1,165 @@
+package dev.faultline.harness.run.health;
+
+import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.TimedCall;
+import dev.faultline.harness.system.StartStage;
+import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.nemeses.fault.ActiveFaults;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Starts a node again if it exits during its own restart, as a service manager would. This applies
+ * only to roles that start {@code after} others, and Compose services with {@code depends_on}. Such
+ * a program may rightly exit if a dependency is unavailable when it starts, but faults restart
+ * nodes in any order.
+ *
+ * <p>An exit is tolerated until the node has been healthy for a few checks. If it keeps exiting
+ * although its dependencies are healthy and no fault is active, its next exit is a finding.
+ * Confined to the scheduler's thread.
+ */
+public final class Supervisor {
+
+  private static final String ALLOWED_EXIT_REASON = "dependencies";
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
+  private static final int HEALTHY_CHECKS = 4;
+
+  /** A dependency may pass its health check some seconds before it accepts requests. */
+  private static final int MAX_UNEXPLAINED_EXITS = 5;
+
+  private final Scheduler scheduler;
+  private final ManagedCluster cluster;
+  private final ClusterWatch watch;
+  private final Supplier<ActiveFaults> faults;
+  private final Consumer<String> console;
+
+  /** The nodes that each supervised node depends on. */
+  private final Map<String, List<String>> dependencies = new LinkedHashMap<>();
+
+  private final Map<String, Startup> starting = new LinkedHashMap<>();
+
+  /**
+   * Creates a supervisor for the roles that {@code stages} start.
+   *
+   * @param faults supplies the faults that are active
+   */
+  public Supervisor(
+      List<StartStage> stages,
+      Scheduler scheduler,
+      ManagedCluster cluster,
+      ClusterWatch watch,
+      Supplier<ActiveFaults> faults,
+      Consumer<String> console) {
+    this.scheduler = scheduler;
+    this.cluster = cluster;
+    this.watch = watch;
+    this.faults = faults;
+    this.console = console;
+    for (StartStage stage : stages) {
+      List<String> requiredNodes =
+          stages.stream()
+              .filter(other -> stage.after().contains(other.role()))
+              .flatMap(other -> other.nodes().stream())
+              .toList();
+      if (!requiredNodes.isEmpty()) {
+        stage.nodes().forEach(node -> dependencies.put(node, requiredNodes));
+      }
+    }
+  }
+
+  /** Supervises {@code node}, which is about to be restarted. */
+  public void restarting(String node) {
+    List<String> requiredNodes = dependencies.get(node);
+    if (requiredNodes != null) {
+      Startup startup = new Startup(node, requiredNodes);
+      starting.put(node, startup);
+      startup.setExitAllowed(true);
+      startup.checkLater();
+    }
+  }
+
+  /** One restart of a node, until the node is healthy or a fault restarts it again. */
+  private final class Startup {
+
+    private final String node;
+    private final List<String> requiredNodes;
+    private int healthyChecks;
+    private int unexplainedExits;
+    private boolean isExitAllowed;
+
+    Startup(String node, List<String> requiredNodes) {
+      this.node = node;
+      this.requiredNodes = requiredNodes;
+    }
+
+    void setExitAllowed(boolean allowed) {
+      isExitAllowed = allowed;
+      var unused = cluster.setExitAllowed(node, ALLOWED_EXIT_REASON, allowed);
+    }
+
+    private boolean isCurrent() {
+      return equals(starting.get(node)) && !watch.isAbandoned();
+    }
+
+    void checkLater() {
+      scheduler.after(CHECK_INTERVAL.toNanos(), this::check);
+    }
+
+    private void check() {
+      if (!isCurrent()) {
+        return;
+      }
+      var unused =
+          TimedCall.withTimeout(
+                  scheduler, QUERY_TIMEOUT, "the state of " + node, () -> cluster.condition(node))
+              .thenCompose(this::onCondition)
+              .whenComplete((isDone, failure) -> {
+                if (failure != null || !isDone) {
+                  checkLater();
+                }
+              });
+    }
+
+    /** Completes with whether the supervision is over. */
+    private CompletionStage<Boolean> onCondition(NodeCondition condition) {
+      if (condition == NodeCondition.DOWN) {
+        healthyChecks = 0;
+        return watch
+            .describeUnhealthy(requiredNodes, failure -> true)
+            .thenApply(this::restartIfReady);
+      }
+      if (!isExitAllowed || condition != NodeCondition.RUNNING) {
+        return CompletableFuture.completedFuture(!isExitAllowed);
+      }
+      return watch
+          .describeUnhealthy(List.of(node), failure -> true)
+          .thenApply(unhealthy -> {
+            healthyChecks = unhealthy.isEmpty() ? healthyChecks + 1 : 0;
+            if (healthyChecks == HEALTHY_CHECKS && isCurrent()) {
+              setExitAllowed(
+                  false); // One more check finds a node that has exited just before this.
+            }
+            return false;
+          });
+    }
+
+    private boolean restartIfReady(String unhealthyDependencies) {
+      ActiveFaults active = faults.get();
+      if (isCurrent() && unhealthyDependencies.isEmpty() && active.shouldRespond(node)) {
+        unexplainedExits += active.byId().isEmpty() ? 1 : 0;
+        setExitAllowed(unexplainedExits < MAX_UNEXPLAINED_EXITS);
+        console.accept(node + " exited while it was starting, and is started again");
+        var unused = cluster.start(node);
+      }
+      return false;
+    }
+  }
+}

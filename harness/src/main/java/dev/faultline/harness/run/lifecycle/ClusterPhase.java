@@ -1,0 +1,357 @@
+package dev.faultline.harness.run.lifecycle;
+
+import dev.faultline.checkers.Plurals;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.ClusterEvents;
+import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.compose.ComposedSystem;
+import dev.faultline.harness.interpreter.Recorder;
+import dev.faultline.harness.loop.BlockingTasks;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.TimedCall;
+import dev.faultline.harness.run.events.AssertionPoller;
+import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.health.LogTail;
+import dev.faultline.harness.run.load.ClientLoad;
+import dev.faultline.harness.run.load.HealthClients;
+import dev.faultline.harness.run.report.RunReport;
+import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.system.DriverBackedSystem;
+import dev.faultline.harness.system.etcd.EtcdDriver;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.results.RunResults;
+import dev.faultline.results.RunSummary.HarnessHealth;
+import dev.faultline.results.WallClockAnchor;
+import dev.faultline.results.compare.MetricsCollector;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.jetcd.JetcdClientFactory;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a run during which the cluster exists. It starts the cluster, executes the
+ * {@linkplain RunLifecycle life} cycle of the run (load, faults, recovery and final reads), and
+ * stops the cluster regardless of the outcome.
+ *
+ * <p>It never blocks. Time and threads are the {@linkplain RunEnvironment environment's}, and all
+ * of this code runs on its event loop.
+ *
+ * @param history opens the history just before the clients start; may block
+ */
+public record ClusterPhase(
+    RunRequest request,
+    RunEnvironment environment,
+    Callable<Recorder> history,
+    RunListener listener,
+    Interruptions interruptions,
+    @Nullable MetricsCollector metrics) {
+
+  /** The exit codes of POSIX shells and env(1) for a program that is not executable or missing. */
+  private static final List<Integer> CANNOT_EXECUTE = List.of(126, 127);
+
+  private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Duration RUN_TIMEOUT_MARGIN = Duration.ofMinutes(5);
+  private static final Duration METRICS_INTERVAL = Duration.ofSeconds(1);
+
+  /** Shorter than the polling interval, so that requests to one node never overlap. */
+  private static final Duration METRICS_TIMEOUT = Duration.ofMillis(900);
+
+  /**
+   * The information that is available after the cluster has stopped.
+   *
+   * @param clientDefects descriptions of violations of the client contract
+   * @param errorTable the rules by which the clients classified errors
+   * @param systemVersion the version reported by a node; empty if none reported one
+   * @param health the harness's own scheduling delays and GC pauses while the clients ran
+   * @param nondeterminism the reasons why the seed may not reproduce a simulated run
+   */
+  public record Result(
+      List<String> clientDefects,
+      List<RunResults.ErrorRow> errorTable,
+      Optional<String> systemVersion,
+      HarnessHealth health,
+      List<String> nondeterminism) {
+
+    Result withNondeterminism(Collection<String> reasons) {
+      return new Result(clientDefects, errorTable, systemVersion, health, List.copyOf(reasons));
+    }
+  }
+
+  /**
+   * Starts the cluster, runs the clients and faults, and stops the cluster. The returned stage
+   * fails with an {@link EnvironmentException} if the cluster does not start. May be called from
+   * any thread.
+   */
+  public CompletionStage<Result> execute() {
+    Events events = new Events();
+    return CompletableFuture.completedFuture(null)
+        .thenComposeAsync(unused -> start(events), environment.scheduler()::post)
+        .thenCompose(
+            cluster -> environment.blocking().using(() -> cluster, this::withCluster, this::close))
+        .thenApply(result -> result.withNondeterminism(events.nondeterminism));
+  }
+
+  private CompletionStage<ManagedCluster> start(Events events) {
+    listener.phase(
+        "starting %s of %s"
+            .formatted(
+                Plurals.of(request.scenario().cluster().nodes(), "node"), request.system().name()));
+    return new ClusterStart(
+            environment,
+            events,
+            request.startStages(),
+            request.scenario().startTimeout(),
+            interruptions.interrupted())
+        .start();
+  }
+
+  private CompletionStage<Result> withCluster(ManagedCluster cluster) {
+    BlockingTasks blocking = environment.blocking();
+    Scenario scenario = request.scenario();
+    CompletionStage<Optional<String>> ready =
+        request.system() instanceof ComposedSystem composed
+            ? new SetupWait(environment, scenario.startTimeout(), listener, interruptions)
+                .await(composed, cluster)
+                .thenCompose(unused -> versionOf(cluster))
+            : versionOf(cluster);
+    return ready.thenCompose(version ->
+        blocking.using(
+            () -> clientsOf(cluster, scenario.load().timeout()),
+            clients ->
+                blocking.using(
+                    () -> clientsOf(cluster, ClientLoad.longTimeout(scenario)),
+                    longTimeoutClients ->
+                        blocking.using(
+                            this::openHistory,
+                            recorder ->
+                                runLifecycle(
+                                    cluster, version, clients, longTimeoutClients, recorder),
+                            this::close),
+                    ClientFactory::close),
+            ClientFactory::close));
+  }
+
+  private Recorder openHistory() throws Exception {
+    Recorder opened = history.call();
+    environment.beforeClientsStart();
+    return opened;
+  }
+
+  private void close(Recorder opened) {
+    try {
+      opened.close();
+    } catch (IOException e) {
+      interruptions.abortOnHistoryError(e);
+    }
+  }
+
+  private ClientFactory clientsOf(ManagedCluster cluster, Duration timeout)
+      throws EnvironmentException {
+    if (request.workload().needs().isEmpty()) {
+      return new HealthClients(cluster); // Health checks need no client of the system.
+    }
+    try {
+      return cluster.clients(request.system(), timeout);
+    } catch (UnsupportedOperationException e) { // For example, a system that only a test accesses.
+      throw new EnvironmentException(
+          "Faultline has no client for " + request.system().name(),
+          String.valueOf(e.getMessage()),
+          e);
+    }
+  }
+
+  /**
+   * Queries the system's version. It is informational, so the run proceeds if the query fails or
+   * times out.
+   */
+  private CompletionStage<Optional<String>> versionOf(ManagedCluster cluster) {
+    return TimedCall.withTimeout(
+            environment.scheduler(), VERSION_TIMEOUT, "the version", cluster::version)
+        .exceptionally(unused -> Optional.empty());
+  }
+
+  private CompletionStage<Result> runLifecycle(
+      ManagedCluster cluster,
+      Optional<String> version,
+      ClientFactory clients,
+      ClientFactory longTimeoutClients,
+      Recorder recorder) {
+    request.watch().clientsStarted(environment.scheduler().nowNanos());
+    Scheduler clock = new RunClock(environment.scheduler(), environment.scheduler().nowNanos());
+    recorder.record(
+        NemesisEvents.clock(
+            new WallClockAnchor(environment.wallClock().instant(), clock.nowNanos())));
+    if (request.system() instanceof ComposedSystem composed) {
+      List<String> supportingServices = new ArrayList<>(composed.services().keySet());
+      supportingServices.removeAll(cluster.nodes());
+      recorder.record(NemesisEvents.supportingServices(clock.nowNanos(), supportingServices));
+    }
+    if (!cluster.roles().supporting().isEmpty()) {
+      recorder.record(NemesisEvents.roles(clock.nowNanos(), cluster.roles()));
+    }
+    RunLifecycle lifecycle =
+        new RunLifecycle(
+            request,
+            clock,
+            cluster,
+            request.customFaults(clock, cluster, environment::recordInLedger),
+            clients,
+            longTimeoutClients,
+            recorder,
+            environment,
+            listener,
+            environment.commandRunners(cluster));
+    interruptions.attach(lifecycle);
+    AssertionPoller assertionPoller =
+        new AssertionPoller(
+            environment.assertions(cluster), clock, environment.blocking(), recorder, listener);
+    assertionPoller.begin();
+    CompletableFuture<List<String>> finished =
+        TimedCall.withTimeout(clock, runTimeout(), "the run", lifecycle::run);
+    if (metrics != null && request.system().servesMetrics()) {
+      pollMetrics(metrics, cluster, clock, finished);
+    }
+    return finished.thenCombine(
+        finished.handle((unused, unused2) -> assertionPoller.end()).thenCompose(ended -> ended),
+        (defects, unused) ->
+            // How custom clients classify errors is unknown.
+            new Result(
+                defects,
+                usesEtcdClient(clients) ? RunReport.etcdErrors() : List.of(),
+                version,
+                environment.health(),
+                List.of()));
+  }
+
+  /** A simulator replaces or wraps the system's clients, so their class may not show this. */
+  private boolean usesEtcdClient(ClientFactory clients) {
+    return clients instanceof JetcdClientFactory
+        || (request.system() instanceof DriverBackedSystem system
+            && system.driver() instanceof EtcdDriver);
+  }
+
+  /**
+   * Returns the overall time limit of the run. Every step has its own deadline, so this one only
+   * guards against bugs in the harness.
+   */
+  private Duration runTimeout() {
+    Scenario scenario = request.scenario();
+    return scenario
+        .load()
+        .duration()
+        .plus(scenario.recoveryTimeout().multipliedBy(3))
+        .plus(scenario.startTimeout())
+        .plus(RUN_TIMEOUT_MARGIN);
+  }
+
+  /**
+   * Stops the cluster. A failure is only reported, so that it cannot hide the verdict; the next run
+   * removes the leftovers.
+   */
+  private void close(ManagedCluster cluster) {
+    listener.phase("stopping");
+    try {
+      cluster.close();
+    } catch (IOException e) {
+      listener.phase(e.getMessage() + ": " + e.getCause());
+    }
+  }
+
+  private final class Events implements ClusterEvents {
+
+    private final Set<String> nondeterminism = new LinkedHashSet<>();
+
+    @Override
+    public void mayNotReproduce(String reason) {
+      nondeterminism.add(reason);
+    }
+
+    @Override
+    public void exited(NodeExit exit) {
+      if (interruptions.isInterrupted()) {
+        return; // The signal that interrupted the harness may have reached its children too.
+      }
+      LogTail log = environment.log(exit.node());
+      // Damaged data can make a node fail in any way.
+      boolean mayBeDamaged = request.plan().nodesOf(StandardFault.CORRUPT).contains(exit.node());
+      if ((request.system().isEnvironmentFailure(exit.exitCode()) && !mayBeDamaged)
+          || (log.reportsFullDisk() && !request.plan().mayFillDisks())
+          || log.reportsPortInUse()) {
+        interruptions.abort("the machine failed node " + exit.node() + ": " + log.lastLine());
+      } else if (CANNOT_EXECUTE.contains(exit.exitCode())) {
+        interruptions.abort(
+            "node %s could not execute a program (exit code %s): %s"
+                .formatted(exit.node(), exit.exitCode(), log.lastLine()));
+      } else {
+        interruptions.deliver(lifecycle -> lifecycle.nodeExited(exit));
+      }
+    }
+
+    @Override
+    public void powerFailed(List<String> nodes) {
+      interruptions.deliver(lifecycle -> lifecycle.powerFailed(nodes));
+    }
+
+    @Override
+    public void progress(String message) {
+      listener.phase(message);
+    }
+
+    @Override
+    public void lost(String reason) {
+      interruptions.abort(reason);
+    }
+  }
+
+  /** Polls the metrics of every node once per second until {@code finished} completes. */
+  private static void pollMetrics(
+      MetricsCollector collector, ManagedCluster cluster, Scheduler clock, Future<?> finished) {
+    if (!finished.isDone()) {
+      for (String node : cluster.nodes()) {
+        var unused =
+            cluster
+                .metrics(node, METRICS_TIMEOUT)
+                .thenAccept(text -> collector.recordScrape(clock.nowNanos(), node, text));
+      }
+      clock.after(
+          METRICS_INTERVAL.toNanos(), () -> pollMetrics(collector, cluster, clock, finished));
+    }
+  }
+
+  /**
+   * A scheduler whose time is zero when the clients start. Timestamps in the history and in
+   * progress messages are therefore independent of how long the cluster took to start.
+   */
+  private record RunClock(Scheduler scheduler, long beginNanos) implements Scheduler {
+
+    @Override
+    public long nowNanos() {
+      return scheduler.nowNanos() - beginNanos;
+    }
+
+    @Override
+    public Timer at(long timeNanos, Runnable task) {
+      return scheduler.at(timeNanos + beginNanos, task);
+    }
+
+    @Override
+    public void post(Runnable task) {
+      scheduler.post(task);
+    }
+  }
+}

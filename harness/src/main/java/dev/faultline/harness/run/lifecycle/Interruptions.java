@@ -1,0 +1,75 @@
+package dev.faultline.harness.run.lifecycle;
+
+import dev.faultline.results.text.FullDisk;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Collects external events that affect a run: interruption by the user, infrastructure failures,
+ * and unexpected node exits. They are delivered to the run's {@linkplain RunLifecycle life} cycle
+ * as soon as it has started. Thread-safe.
+ */
+public final class Interruptions {
+
+  private static final String INTERRUPTED = "interrupted";
+
+  private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
+  private final CompletableFuture<String> infrastructureFailure = new CompletableFuture<>();
+  private final CompletableFuture<RunLifecycle> startedLifecycle = new CompletableFuture<>();
+
+  /** Completes when all events so far have been delivered, in order. */
+  private CompletableFuture<RunLifecycle> delivered = startedLifecycle;
+
+  /** Signals that the user has interrupted the run. */
+  public void interrupt() {
+    interrupted.completeExceptionally(new CancellationException(INTERRUPTED));
+  }
+
+  public boolean isInterrupted() {
+    return interrupted.isDone();
+  }
+
+  /** Returns a future that completes exceptionally when the user interrupts the run. */
+  CompletableFuture<Void> interrupted() {
+    return interrupted;
+  }
+
+  /** Registers the child JVM that executes the run, so that an interruption terminates it too. */
+  public void registerChildJvm(Process jvm) {
+    var unused = interrupted.whenComplete((unused2, unused3) -> jvm.destroy());
+  }
+
+  /**
+   * Aborts the run because of an infrastructure failure. Only the first failure is kept, since
+   * later ones are its consequences.
+   */
+  public void abort(String reason) {
+    infrastructureFailure.complete(reason);
+  }
+
+  public void abortOnHistoryError(IOException failure) {
+    abort(FullDisk.withDiagnosis("the history cannot be written: " + failure.getMessage()));
+  }
+
+  public Optional<String> infrastructureFailure() {
+    return Optional.ofNullable(infrastructureFailure.getNow(null));
+  }
+
+  /** Delivers a node event to the run, or queues it until the run has started. */
+  synchronized void deliver(Consumer<RunLifecycle> event) {
+    delivered =
+        delivered.thenApply(lifecycle -> {
+          event.accept(lifecycle);
+          return lifecycle;
+        });
+  }
+
+  void attach(RunLifecycle lifecycle) {
+    startedLifecycle.complete(lifecycle);
+    var unused = interrupted.whenComplete((unused2, unused3) -> lifecycle.stop(INTERRUPTED));
+    var unused4 = infrastructureFailure.thenAccept(lifecycle::stop);
+  }
+}

@@ -1,0 +1,113 @@
+package dev.faultline.harness.run.lifecycle;
+
+import dev.faultline.harness.loop.StageFailure;
+import dev.faultline.harness.run.health.SetupRunner;
+import dev.faultline.harness.run.health.StagedStart;
+import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.harness.system.SetupStep;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Repeats the setup steps of nodes that faults have restarted. Confined to the scheduler's thread.
+ *
+ * <p>While faults are active, a step may fail because of them, so it is repeated until it succeeds.
+ * Only a failure of attempts that began after healing is an error.
+ */
+public final class RestartSetup {
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+  private final SetupRunner runner;
+  private final List<SetupStep> steps;
+  private final Duration timeout;
+
+  /** The setup that follows the latest restart of each node. */
+  private final Map<String, CompletableFuture<Optional<String>>> pending = new LinkedHashMap<>();
+
+  private boolean isHealed;
+
+  /**
+   * Prepares to repeat the steps of {@code request} that run after restarts. If restarts wipe the
+   * nodes' data, that includes all steps.
+   */
+  public RestartSetup(RunRequest request, SetupRunner runner) {
+    this(
+        request.startStages().stream()
+            .flatMap(stage -> stage.setup().stream())
+            .filter(step -> step.runsAfterRestart() || request.scenario().faults().wipeOnRestart())
+            .toList(),
+        request.scenario().recoveryTimeout(),
+        runner);
+  }
+
+  /**
+   * Prepares to repeat {@code steps}, each time after waiting up to {@code timeout} for the node.
+   */
+  public RestartSetup(List<SetupStep> steps, Duration timeout, SetupRunner runner) {
+    this.steps = steps;
+    this.timeout = timeout;
+    this.runner = runner;
+  }
+
+  /** Gives up the setup of {@code node}, which has exited. */
+  void cancel(String node) {
+    Optional.ofNullable(pending.get(node)).ifPresent(result -> result.complete(Optional.empty()));
+  }
+
+  /** Starts the setup of {@code node}, in place of one that is still running. */
+  public void restarted(String node) {
+    List<SetupStep> nodeSteps = steps.stream().filter(step -> step.nodes().contains(node)).toList();
+    if (!nodeSteps.isEmpty()) {
+      CompletableFuture<Optional<String>> result = new CompletableFuture<>();
+      Optional.ofNullable(pending.put(node, result))
+          .ifPresent(old -> old.complete(Optional.empty()));
+      runner.scheduler().post(() -> run(node, nodeSteps, result));
+    }
+  }
+
+  private void run(
+      String node, List<SetupStep> remaining, CompletableFuture<Optional<String>> result) {
+    if (remaining.isEmpty() || result.isDone() || runner.watch().isAbandoned()) {
+      result.complete(Optional.empty());
+      return;
+    }
+    boolean beganAfterHealing = isHealed;
+    var unused =
+        runner
+            .untilUp(List.of(node), timeout)
+            .thenCompose(up -> runner.run(remaining.getFirst(), node, result::isDone))
+            .whenComplete((done, failure) -> {
+              if (failure == null) {
+                run(node, remaining.subList(1, remaining.size()), result);
+              } else if (!beganAfterHealing) {
+                runner.scheduler().after(RETRY_DELAY.toNanos(), () -> run(node, remaining, result));
+              } else {
+                // A node that does not come up at all is left to the recovery check.
+                result.complete(
+                    Optional.of(StageFailure.cause(failure))
+                        .filter(StagedStart.StageException.class::isInstance)
+                        .map(StageFailure::message));
+              }
+            });
+  }
+
+  /**
+   * Waits for the pending steps after all faults were healed. Completes with the description of a
+   * step that failed, or empty if none did.
+   */
+  public CompletionStage<Optional<String>> finish() {
+    isHealed = true;
+    CompletionStage<Optional<String>> firstFailure =
+        CompletableFuture.completedFuture(Optional.empty());
+    for (CompletableFuture<Optional<String>> result : pending.values()) {
+      firstFailure = firstFailure.thenCombine(result, (earlier, later) -> earlier.or(() -> later));
+    }
+    return firstFailure.whenComplete((failure, unused) -> isHealed = false);
+  }
+}

@@ -1,0 +1,623 @@
+package dev.faultline.harness.run.lifecycle;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Sets;
+import dev.faultline.checkers.About;
+import dev.faultline.checkers.OutcomeCounts;
+import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.replicas.ReplicaReport;
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.cluster.Upgrade;
+import dev.faultline.harness.commands.CommandRunner;
+import dev.faultline.harness.interpreter.Recorder;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.StageFailure;
+import dev.faultline.harness.loop.TimedCall;
+import dev.faultline.harness.nemesis.CustomFaults;
+import dev.faultline.harness.nemesis.PlanRunner;
+import dev.faultline.harness.run.events.FaultReporter;
+import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.health.ClusterWatch;
+import dev.faultline.harness.run.health.RecoveryWait;
+import dev.faultline.harness.run.health.ReplicaComparison;
+import dev.faultline.harness.run.health.SetupRunner;
+import dev.faultline.harness.run.health.Supervisor;
+import dev.faultline.harness.run.load.ClientLoad;
+import dev.faultline.harness.run.load.CommandLoad;
+import dev.faultline.harness.run.load.FillerWrites;
+import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.Cluster;
+import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.ReadReplica;
+import dev.faultline.workloads.commands.CommandsWorkload;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives a run from the moment when the cluster is ready until it can be stopped. Clients and
+ * faults run concurrently; then the faults are healed and recovery is awaited while the clients
+ * continue; then the final operations run.
+ *
+ * <p>Everything happens on one scheduler, so that the same code can run in virtual time. Public
+ * methods may be called from any thread.
+ */
+final class RunLifecycle {
+
+  private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(250);
+
+  /**
+   * The maximum wait for the first successful operation. Faults normally start only after it,
+   * because breaking a system that never worked proves nothing.
+   */
+  private static final Duration FIRST_SUCCESS_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The share of the planned operations that real nodes must serve before the first fault. */
+  private static final double WARM_UP_FRACTION = 0.025;
+
+  private static final int MAX_WARM_UP_OPERATIONS = 100;
+
+  private static final Duration SUCCESS_POLL_INTERVAL = Duration.ofMillis(50);
+
+  /** How long the clients continue after the cluster has recovered. */
+  private static final Duration LOAD_AFTER_RECOVERY = Duration.ofSeconds(1);
+
+  private static final Duration HEAL_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration FINAL_PHASE_TIMEOUT = Duration.ofSeconds(60);
+
+  private static final int UNKNOWN_EXIT_CODE = -1;
+
+  /**
+   * How long to wait for the cluster to report an exit and its cause, before recording the exit
+   * that the nemesis observed.
+   */
+  private static final Duration EXIT_REPORT_DELAY = Duration.ofSeconds(2);
+
+  private final RunRequest request;
+  private final Scheduler scheduler;
+  private final Cluster cluster;
+  private final Recorder recorder;
+  private final RunEnvironment environment;
+  private final RunListener listener;
+  private final ClusterWatch watch;
+  private final RecoveryWait recovery;
+  private final ClientLoad load;
+  private final ClientFactory longTimeoutClients;
+  private final FaultReporter faults;
+  private final PlanRunner nemesis;
+  private final FillerWrites filler;
+  private final RestartSetup setup;
+  private final Supervisor supervisor;
+
+  /** The test commands that replace the clients; null if the run uses clients. */
+  private final @Nullable CommandLoad commands;
+
+  private final Set<String> exited = new LinkedHashSet<>();
+
+  /** The nodes that have exited after their data was damaged. */
+  private final Set<String> exitedOnCorruption = new LinkedHashSet<>();
+
+  private final Map<EventType, Long> completions = new EnumMap<>(EventType.class);
+
+  /** The types of the events that writes have had so far. */
+  private final Set<EventType> writeEvents = EnumSet.noneOf(EventType.class);
+
+  private boolean recovered;
+  private boolean stopped;
+  private final CompletableFuture<Boolean> stopping = new CompletableFuture<>();
+  private long mainStartNanos;
+  private long healStartNanos;
+  private boolean inMainPhase;
+  private boolean isFinished;
+
+  RunLifecycle(
+      RunRequest request,
+      Scheduler scheduler,
+      ManagedCluster cluster,
+      CustomFaults customFaults,
+      ClientFactory clients,
+      ClientFactory longTimeoutClients,
+      Recorder recorder,
+      RunEnvironment environment,
+      RunListener listener,
+      List<CommandRunner> commandRunners) {
+    this.request = request;
+    this.scheduler = scheduler;
+    this.cluster = cluster;
+    this.recorder =
+        event -> {
+          if (!event.isNemesis()) {
+            completions.merge(event.type(), 1L, Long::sum);
+            if (OutcomeCounts.isWrite(event.f())) {
+              writeEvents.add(event.type());
+            }
+          }
+          // A node that refuses its rollback very late may still be restarting.
+          if (!isFinished || !event.isNemesis()) {
+            recorder.record(event);
+          }
+        };
+    this.environment = environment;
+    this.listener = listener;
+    this.longTimeoutClients = longTimeoutClients;
+    this.watch = new ClusterWatch(scheduler, cluster);
+    this.recovery =
+        new RecoveryWait(
+            cluster,
+            clients,
+            watch,
+            ClientLoad.operationDeadline(request.scenario()),
+            request.workload().probe());
+    this.faults =
+        new FaultReporter(
+            scheduler,
+            this.recorder,
+            environment::recordInLedger,
+            this::announce,
+            new FaultListener(),
+            cluster.roles());
+    this.nemesis =
+        new PlanRunner(
+            scheduler, cluster, customFaults, request.plan(), faults, request.restartSettings());
+    this.filler =
+        new FillerWrites(
+            scheduler,
+            clients,
+            nemesis,
+            cluster.nodes(),
+            () -> watch.leader().map(NodeStatus::node));
+    this.load =
+        new ClientLoad(
+            request,
+            cluster.roles().clientNodes(),
+            scheduler,
+            clients,
+            longTimeoutClients,
+            this.recorder,
+            finished -> {
+              recovery.observe(finished);
+              if (clients.dependsOnNode()) {
+                faults.observe(finished);
+              }
+              if (finished.outcome() instanceof Outcome.Ok && !finished.operation().isReadOnly()) {
+                nemesis.writeAcknowledged();
+              } else if (finished.outcome() instanceof Outcome.Ok read
+                  && !Json.NULL.equals(read.value())) {
+                nemesis.restarts().valueRead();
+              }
+            });
+    this.setup = new RestartSetup(request, new SetupRunner(scheduler, cluster, watch));
+    this.supervisor =
+        new Supervisor(
+            request.restartStages(),
+            scheduler,
+            cluster,
+            watch,
+            nemesis::activeFaults,
+            this::announce);
+    nemesis.onRestart(this::restarting);
+    this.commands =
+        CommandsWorkload.NAME.equals(request.workload().name())
+            ? new CommandLoad(
+                commandRunners,
+                scheduler,
+                request.scenario().seed().fork("commands").random(),
+                this.recorder,
+                this::announce,
+                this::stopNow)
+            : null;
+  }
+
+  private final class FaultListener implements FaultReporter.Listener {
+
+    @Override
+    public void injecting() {
+      recovery.faultsBegin();
+    }
+
+    @Override
+    public void nodeExited(String node) {
+      onExitObserved(node);
+    }
+
+    @Override
+    public void version(String node, boolean upgraded, Optional<String> reported) {
+      Upgrade upgrade = request.upgrade().orElseThrow();
+      String source = upgraded ? upgrade.to() : upgrade.from();
+      recorder.record(
+          NemesisEvents.version(scheduler.nowNanos(), node, upgraded, source, reported));
+    }
+
+    @Override
+    public void abort(String reason) {
+      stopNow(reason);
+    }
+  }
+
+  /**
+   * Executes all phases of the run. The cluster must be ready. The returned stage completes on the
+   * scheduler, with descriptions of any violations of the client contract.
+   */
+  CompletionStage<List<String>> run() {
+    return CompletableFuture.completedFuture(null)
+        .thenComposeAsync(unused -> mainPhase(), scheduler::post)
+        .thenCompose(unused -> awaitRestarts())
+        .thenCompose(unused -> heal())
+        .thenCompose(unused -> finishSetup())
+        .thenCompose(unused -> recover())
+        .thenCompose(unused -> endLoad())
+        .thenCompose(unused -> finalPhase())
+        .thenCompose(unused -> compareReplicas())
+        .thenCompose(unused -> end())
+        .thenApply(unused -> load.clientDefects());
+  }
+
+  void stop(String reason) {
+    scheduler.post(() -> stopNow(reason));
+  }
+
+  private void stopNow(String reason) {
+    if (!stopped && !isFinished) {
+      stopped = true;
+      recorder.record(NemesisEvents.stopped(scheduler.nowNanos(), reason));
+      var unused = load.end();
+      if (commands != null) {
+        commands.stop();
+      }
+      watch.abandon(reason);
+      stopping.complete(true);
+    }
+  }
+
+  void nodeExited(NodeExit exit) {
+    scheduler.post(() -> recordExit(exit));
+  }
+
+  /**
+   * Records a power failure. Called on the scheduler. It must not post a task, because that would
+   * change the run that a seed produces.
+   */
+  void powerFailed(List<String> nodes) {
+    if (!isFinished) {
+      recorder.record(NemesisEvents.powerFailed(scheduler.nowNanos(), nodes));
+      nodes.forEach(this::restarting);
+    }
+  }
+
+  private void restarting(String node) {
+    supervisor.restarting(node);
+    setup.restarted(node);
+  }
+
+  /**
+   * Handles an exit of {@code node} that the nemesis observed. The cluster's own notification may
+   * still be in flight, and its listener decides whether the system is to blame. The exit is
+   * therefore recorded only after a delay, and only if the run has not been stopped by then for a
+   * reason of its own.
+   */
+  private void onExitObserved(String node) {
+    scheduler.after(
+        EXIT_REPORT_DELAY.toNanos(),
+        () -> {
+          if (!stopped) {
+            recordExit(new NodeExit(node, UNKNOWN_EXIT_CODE));
+          }
+        });
+  }
+
+  private void recordExit(NodeExit exit) {
+    if (isFinished || exited.contains(exit.node())) {
+      return;
+    }
+    // An invariant of the simulator holds even on damaged data.
+    if (exit.about().equals(About.NOTHING) && nemesis.restarts().handleExit(exit.node())) {
+      recordAllowedExit(exit);
+      return;
+    }
+    exited.add(exit.node());
+    announce("node " + exit.node() + " exited unexpectedly with code " + exit.exitCode());
+    // After a failure of Faultline or the machine, an exit is no evidence against the system.
+    faults.failedRemoval().ifPresent(reason -> stopNow(exit.node() + " exited after " + reason));
+    if (!stopped) {
+      recorder.record(NemesisEvents.exited(scheduler.nowNanos(), exit));
+    }
+  }
+
+  private void recordAllowedExit(NodeExit exit) {
+    boolean isDamaged = nemesis.restarts().damagedNodes().contains(exit.node());
+    if (isDamaged && !exitedOnCorruption.add(exit.node())) {
+      return;
+    }
+    setup.cancel(exit.node());
+    String after = isDamaged ? "corruption" : "rollback";
+    announce(
+        "node %s exited with code %s after its %s, which is allowed"
+            .formatted(exit.node(), exit.exitCode(), after));
+    recorder.record(NemesisEvents.refused(scheduler.nowNanos(), exit, after));
+  }
+
+  private CompletionStage<?> mainPhase() {
+    mainStartNanos = scheduler.nowNanos();
+    inMainPhase = true;
+    listener.phase("running the workload");
+    recorder.record(
+        NemesisEvents.mainPhase(
+            mainStartNanos,
+            request.plan().requiredKinds().stream().map(kind -> kind.label()).toList(),
+            commands == null ? request.scenario().load().rate() : 0));
+    if (cluster.capabilities().contains(Capability.LEADER)) {
+      watch.watchLeader(
+          this::newLeader,
+          old ->
+              recorder.record(NemesisEvents.deposed(scheduler.nowNanos(), old.node(), old.term())));
+    }
+    var unused2 = recovery.measureBaseline();
+    showProgress();
+    if (stopped) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (commands != null) {
+      return commands.runMainPhase(
+          request.scenario().startTimeout(),
+          request.scenario().load().duration(),
+          () -> {
+            var unused = nemesis.begin();
+          });
+    }
+    CompletableFuture<?> clients =
+        load.begin().toCompletableFuture(); // Completes if the run is stopped.
+    CompletableFuture<@Nullable Void> durationElapsed = new CompletableFuture<>();
+    startFaultsAfterSuccess(
+        scheduler.nowNanos() + FIRST_SUCCESS_TIMEOUT.toNanos(), clients, durationElapsed);
+    return CompletableFuture.anyOf(clients, durationElapsed);
+  }
+
+  private void startFaultsAfterSuccess(
+      long deadlineNanos, Future<?> clients, CompletableFuture<@Nullable Void> durationElapsed) {
+    if (clients.isDone()) {
+      return;
+    }
+    if (!completions.containsKey(EventType.OK) && scheduler.nowNanos() < deadlineNanos) {
+      scheduler.after(
+          SUCCESS_POLL_INTERVAL.toNanos(),
+          () -> startFaultsAfterSuccess(deadlineNanos, clients, durationElapsed));
+      return;
+    }
+    Duration duration = request.scenario().load().duration();
+    nemesis.postponeWhile(
+        () -> servesOnlyReads() || isWarmingUp(), Comparators.min(FIRST_SUCCESS_TIMEOUT, duration));
+    var unused = nemesis.begin();
+    if (request.plan().waitsForWrites()) {
+      filler.start();
+    }
+    nemesis.schedule(duration, () -> durationElapsed.complete(null));
+  }
+
+  /**
+   * In a simulation, a write that is still pending does not count: stored seeds and minimized plans
+   * may need a fault during the very first write.
+   */
+  private boolean servesOnlyReads() {
+    boolean hasTriedToWrite =
+        request.simulator().isEmpty()
+            ? !writeEvents.isEmpty()
+            : writeEvents.contains(EventType.FAIL) || writeEvents.contains(EventType.INFO);
+    return hasTriedToWrite
+        && !writeEvents.contains(EventType.OK)
+        && completions.containsKey(EventType.OK);
+  }
+
+  /**
+   * On a busy machine, a server that has just started can answer once and then stall for seconds.
+   */
+  private boolean isWarmingUp() {
+    LoadSettings planned = request.scenario().load();
+    long succeeded = completions.getOrDefault(EventType.OK, 0L);
+    return request.simulator().isEmpty()
+        && succeeded > 0
+        && succeeded
+            < Math.min(
+                MAX_WARM_UP_OPERATIONS,
+                WARM_UP_FRACTION * planned.rate() * planned.duration().toSeconds());
+  }
+
+  /** Prolongs the main phase until every node that is due has had its turn in an upgrade. */
+  private CompletionStage<?> awaitRestarts() {
+    CompletableFuture<?> idle = nemesis.restarts().whenIdle().toCompletableFuture();
+    if (!idle.isDone() && request.upgrade().isPresent()) {
+      nemesis.repeatFaults(request.scenario().load().duration());
+    }
+    return CompletableFuture.anyOf(idle, stopping);
+  }
+
+  private CompletionStage<?> heal() {
+    inMainPhase = false;
+    filler.stop();
+    listener.phase("healing all faults");
+    healStartNanos = scheduler.nowNanos();
+    recorder.record(NemesisEvents.phase(healStartNanos, Phase.HEAL));
+    environment.beforeHealing();
+    return TimedCall.withTimeout(scheduler, HEAL_TIMEOUT, "healing", nemesis::healAll)
+        .handle((failures, failure) -> {
+          List<String> problems =
+              failure == null ? failures : List.of(String.valueOf(failure.getMessage()));
+          problems.forEach(this::announce);
+          if (failure != null || !nemesis.failedActions().isEmpty()) {
+            // The system is not to blame if it cannot recover from a fault that is still active.
+            stopNow("not everything could be healed: " + problems.getFirst());
+          }
+          return null;
+        });
+  }
+
+  /** A failed setup step is an error of the test, not of the system, so it stops the run. */
+  private CompletionStage<?> finishSetup() {
+    return stopped || !exited.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : setup.finish().thenAccept(failure -> failure.ifPresent(this::stopNow));
+  }
+
+  private CompletionStage<?> recover() {
+    if (stopped || !exited.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    listener.phase("waiting for recovery");
+    SchedulingDelayMeter delayMeter = new SchedulingDelayMeter(scheduler);
+    return recovery
+        .await(
+            scheduler.nowNanos(),
+            request.scenario().recoveryTimeout(),
+            nemesis.restarts().damagedNodes())
+        .handle((unused, failure) -> {
+          long now = scheduler.nowNanos();
+          long schedulingDelayNanos = delayMeter.stop();
+          if (failure == null) {
+            recovered = true;
+            // Healing waits for restarted nodes to respond, which is part of the recovery.
+            recorder.record(
+                NemesisEvents.recovered(now, now - healStartNanos, recovery.notServing()));
+          } else if (!stopped) {
+            String unmetCondition = StageFailure.message(failure);
+            Optional<String> inconclusiveReason =
+                StageFailure.cause(failure) instanceof TimeoutException
+                    ? faults.failedAction().or(recovery::inconclusiveReason)
+                    : Optional.of("the recovery check threw " + StageFailure.cause(failure));
+            recorder.record(
+                NemesisEvents.unrecovered(
+                    now,
+                    unmetCondition,
+                    inconclusiveReason,
+                    schedulingDelayNanos,
+                    environment.loadPerProcessor()));
+            announce("the cluster did not recover: " + unmetCondition);
+          }
+          return null;
+        });
+  }
+
+  /** Stops the clients, after letting them run briefly against the recovered cluster. */
+  private CompletionStage<?> endLoad() {
+    CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+    long waitNanos = recovered && !stopped ? LOAD_AFTER_RECOVERY.toNanos() : 0;
+    scheduler.after(waitNanos, () -> ended.complete(null));
+    return ended
+        .thenCompose(unused -> load.end())
+        .thenCompose(unused ->
+            commands == null || stopped
+                ? CompletableFuture.completedFuture(null)
+                : commands.end(request.scenario().recoveryTimeout()));
+  }
+
+  /**
+   * Runs the final reads or commands. They run even if the cluster did not recover, in order to
+   * reveal lost data.
+   */
+  private CompletionStage<?> finalPhase() {
+    if (stopped) {
+      return CompletableFuture.completedFuture(null);
+    }
+    String phaseName = commands == null ? "final reads" : "last test commands";
+    listener.phase(commands == null ? "final reads through every node" : phaseName);
+    recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "final"));
+    Scheduler.Timer timeoutTimer =
+        scheduler.after(
+            FINAL_PHASE_TIMEOUT.toNanos(),
+            () ->
+                stopNow(
+                    "the "
+                        + phaseName
+                        + " took longer than "
+                        + FINAL_PHASE_TIMEOUT.toSeconds()
+                        + " s"));
+    return (commands == null
+            ? load.runFinalReads(Sets.union(exited, exitedOnCorruption), recovered)
+            : commands.runFinalCommands())
+        .thenRun(timeoutTimer::cancel);
+  }
+
+  /**
+   * Records the state of each replica. An existing cluster holds other people's data, and is left
+   * alone.
+   */
+  private CompletionStage<?> compareReplicas() {
+    Scenario scenario = request.scenario();
+    if (stopped
+        || !recovered
+        || !longTimeoutClients.supports().contains(ReadReplica.class)
+        || scenario.cluster().kind() == ClusterKind.EXISTING) {
+      return CompletableFuture.completedFuture(null);
+    }
+    List<String> nodes =
+        cluster.roles().clientNodes().stream()
+            .filter(node -> !exited.contains(node) && !exitedOnCorruption.contains(node))
+            .toList();
+    return new ReplicaComparison(
+            scheduler, longTimeoutClients, nodes, ClientLoad.longTimeout(scenario), () -> stopped)
+        .compare()
+        .thenAccept(report ->
+            recorder.record(
+                NemesisEvents.event(scheduler.nowNanos(), ReplicaReport.FUNCTION, report.json())));
+  }
+
+  private CompletionStage<?> end() {
+    watch.stopWatching();
+    if (!stopped) {
+      recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "end"));
+    } // A stopped run did not wait for recovery, and its history must not suggest that it did.
+    isFinished = true;
+    watch.abandon("the run is over");
+    environment.beforeShutdown();
+    return load.close();
+  }
+
+  private void newLeader(NodeStatus leader) {
+    long now = scheduler.nowNanos();
+    recorder.record(NemesisEvents.leader(now, leader.node(), leader.term()));
+    announce(describe(leader));
+  }
+
+  private String describe(NodeStatus leader) {
+    return leader.node() + " is leader" + (watch.lacksTerms() ? "" : " in term " + leader.term());
+  }
+
+  private void announce(String message) {
+    listener.event(Duration.ofNanos(scheduler.nowNanos() - mainStartNanos), message);
+  }
+
+  private void showProgress() {
+    if (!inMainPhase) {
+      return;
+    }
+    listener.progress(
+        new RunListener.Progress(
+            Duration.ofNanos(scheduler.nowNanos() - mainStartNanos),
+            request.scenario().load().duration(),
+            new OutcomeCounts(
+                completions.getOrDefault(EventType.OK, 0L),
+                completions.getOrDefault(EventType.FAIL, 0L),
+                completions.getOrDefault(EventType.INFO, 0L)),
+            faults.describeActive(),
+            watch.leader().map(this::describe).orElse("no known leader")));
+    scheduler.after(PROGRESS_INTERVAL.toNanos(), this::showProgress);
+  }
+}

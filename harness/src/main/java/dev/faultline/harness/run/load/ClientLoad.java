@@ -1,0 +1,211 @@
+package dev.faultline.harness.run.load;
+
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.interpreter.FinishedOperation;
+import dev.faultline.harness.interpreter.Interpreter;
+import dev.faultline.harness.interpreter.InterpreterSettings;
+import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
+import dev.faultline.harness.interpreter.Recorder;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.generator.Context;
+import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.Step;
+import dev.faultline.workloads.generator.WithoutOperations;
+import dev.faultline.workloads.rules.NamedOperation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Runs the client workload: operations at a steady rate until the cluster has recovered, followed
+ * by a final read of every key. Confined to the scheduler's thread.
+ *
+ * <p>Most clients have a short timeout, so that they soon issue new operations. One in four, spread
+ * over nodes and keys, is <em>patient</em>: its timeout is longer than the system's own, so it
+ * receives the system's response to an operation that a fault has delayed.
+ */
+public final class ClientLoad {
+
+  private static final int LONG_TIMEOUT_ONE_IN = 4;
+
+  /** The length of the idle period before the final reads, in election timeouts. */
+  private static final int IDLE_ELECTION_TIMEOUTS = 10;
+
+  private static final long NOT_BEGUN = Long.MIN_VALUE;
+
+  /**
+   * The margin by which the interpreter's deadline for an operation exceeds the client's timeout.
+   */
+  private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(1);
+
+  private static final Duration SERVER_REQUEST_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+  /** The time limit for the final reads if the cluster did not recover. */
+  private static final Duration UNRECOVERED_READ_LIMIT = Duration.ofSeconds(10);
+
+  private final RunRequest request;
+  private final List<String> nodes;
+  private final Interpreter interpreter;
+  private final Set<String> keys = new LinkedHashSet<>();
+  private final List<String> clientDefects = new ArrayList<>();
+  private CompletionStage<?> mainPhase = CompletableFuture.completedFuture(null);
+
+  public ClientLoad(
+      RunRequest request,
+      List<String> nodes,
+      Scheduler scheduler,
+      ClientFactory clients,
+      ClientFactory longTimeoutClients,
+      Recorder recorder,
+      Consumer<FinishedOperation> observer) {
+    this.request = request;
+    this.nodes = nodes;
+    Scenario scenario = request.scenario();
+    ClientSource shortTimeoutSource = new ClientSource(clients, operationDeadline(scenario));
+    ClientSource longTimeoutSource =
+        new ClientSource(longTimeoutClients, longTimeout(scenario).plus(DEADLINE_MARGIN));
+    this.interpreter =
+        new Interpreter(
+            new InterpreterSettings(
+                nodes, scenario.load().concurrency(), OPEN_TIMEOUT, scenario.load().routing()),
+            scheduler,
+            thread ->
+                usesLongTimeout(thread, nodes.size()) ? longTimeoutSource : shortTimeoutSource,
+            recorder,
+            scenario.seed().fork("clients").random());
+    interpreter.observe(finished -> {
+      // A query that another role answers shows nothing about the client's node.
+      if (!(finished.operation() instanceof NamedOperation.Question query)
+          || query.role().isEmpty()) {
+        observer.accept(finished);
+      }
+    });
+  }
+
+  /**
+   * Returns the time after which the interpreter abandons an operation that its client has not
+   * completed.
+   */
+  public static Duration operationDeadline(Scenario scenario) {
+    return scenario.load().timeout().plus(DEADLINE_MARGIN);
+  }
+
+  /**
+   * Returns the timeout of patient clients. It exceeds the request timeout of etcd and of systems
+   * modeled on it, which is five seconds plus two election timeouts.
+   */
+  public static Duration longTimeout(Scenario scenario) {
+    Duration aboveServerTimeout =
+        SERVER_REQUEST_TIMEOUT
+            .plus(scenario.cluster().options().electionTimeout().multipliedBy(2))
+            .plusSeconds(1);
+    return aboveServerTimeout.compareTo(scenario.load().timeout()) > 0
+        ? aboveServerTimeout
+        : scenario.load().timeout();
+  }
+
+  /**
+   * Returns whether a client thread uses the long timeout. Among four threads of one node exactly
+   * one does, staggered so that they do not all use the same key.
+   */
+  static boolean usesLongTimeout(int thread, int nodes) {
+    return (thread / nodes + thread % nodes) % LONG_TIMEOUT_ONE_IN == LONG_TIMEOUT_ONE_IN - 1;
+  }
+
+  /**
+   * Starts the main phase. The returned stage completes when all operations have finished after
+   * {@link #end}, or exceptionally on an internal error.
+   */
+  public CompletionStage<?> begin() {
+    LoadSettings load = request.scenario().load();
+    Generator operations = permitted(request.workload().mainPhase(nodes, load.concurrency()));
+    if (!load.skippedOperations().isEmpty()) {
+      operations =
+          new WithoutOperations(operations, each -> load.skippedOperations().contains(each.f()));
+    }
+    mainPhase = interpreter.run(operations.stagger(load.rate())).thenAccept(this::recordResult);
+    return mainPhase;
+  }
+
+  /** On an existing cluster, operations such as compaction would affect other applications. */
+  private Generator permitted(Generator operations) {
+    return request.scenario().cluster().kind() == ClusterKind.EXISTING
+        ? new WithoutOperations(operations, Operation::isClusterWide)
+        : operations;
+  }
+
+  public CompletionStage<?> end() {
+    interpreter.stop();
+    return mainPhase;
+  }
+
+  /**
+   * Performs the final reads: reads every key through every node, using new connections.
+   *
+   * @param skippedNodes nodes to skip because they no longer exist
+   * @param recovered whether all other nodes are expected to respond
+   */
+  public CompletionStage<?> runFinalReads(Set<String> skippedNodes, boolean recovered) {
+    interpreter.renewClients();
+    Generator reads =
+        permitted(request.workload().finalPhase(nodes, keys))
+            .onThreads(thread -> !skippedNodes.contains(nodes.get(thread % nodes.size())));
+    Generator bounded = recovered ? reads : reads.timeLimit(UNRECOVERED_READ_LIMIT);
+    return interpreter
+        .run(new DelayedGenerator(bounded, idlePeriod(request.scenario()).toNanos(), NOT_BEGUN))
+        .thenAccept(this::recordResult);
+  }
+
+  private static Duration idlePeriod(Scenario scenario) {
+    SimulatorFaultOptions simulatorFaults = scenario.simulatorFaults();
+    return simulatorFaults.enabled().contains(SimulatorFault.IDLE_CLIENTS)
+            && !simulatorFaults.disabled().contains(SimulatorFault.IDLE_CLIENTS)
+        ? scenario.cluster().options().electionTimeout().multipliedBy(IDLE_ELECTION_TIMEOUTS)
+        : Duration.ZERO;
+  }
+
+  /**
+   * Delays a generator by an idle period. Without it, client requests could mask a bug in which a
+   * node fails to make progress on its own.
+   */
+  private record DelayedGenerator(Generator inner, long delayNanos, long endNanos)
+      implements Generator {
+
+    @Override
+    public Step next(Context context) {
+      long end = endNanos == NOT_BEGUN ? context.nowNanos() + delayNanos : endNanos;
+      return context.nowNanos() < end
+          ? new Step.Pending(new DelayedGenerator(inner, delayNanos, end), end)
+          : inner.next(context);
+    }
+  }
+
+  private void recordResult(Interpreter.Result result) {
+    keys.addAll(result.keys());
+    if (result.clientDefect() != null) {
+      clientDefects.add(result.clientDefect());
+    }
+  }
+
+  public List<String> clientDefects() {
+    return List.copyOf(clientDefects);
+  }
+
+  public CompletionStage<?> close() {
+    return interpreter.close(CLOSE_TIMEOUT);
+  }
+}

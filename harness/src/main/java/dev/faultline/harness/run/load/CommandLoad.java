@@ -1,0 +1,185 @@
+package dev.faultline.harness.run.load;
+
+import dev.faultline.checkers.commands.CommandsChecker;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.harness.commands.CommandKind;
+import dev.faultline.harness.commands.CommandRunner;
+import dev.faultline.harness.commands.TestCommand;
+import dev.faultline.harness.commands.TestCommandResult;
+import dev.faultline.harness.commands.TestCommandScheduler;
+import dev.faultline.harness.interpreter.Recorder;
+import dev.faultline.harness.loop.Scheduler;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs test commands instead of clients, and records each execution as an operation in the history.
+ * Confined to the scheduler's thread.
+ */
+public final class CommandLoad implements TestCommandScheduler.Listener {
+
+  /** The increment between successive logical process numbers of one slot. */
+  private static final int PROCESS_STRIDE = 100;
+
+  private final Scheduler scheduler;
+  private final Recorder recorder;
+  private final Consumer<String> messages;
+  private final Consumer<String> abort;
+  private final Set<TestCommand> warned = new HashSet<>();
+  private final CompletionStage<TestCommandScheduler> composer;
+  private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
+
+  /**
+   * The current logical process of each slot. It is replaced after a command with an unknown
+   * outcome.
+   */
+  private final Map<Integer, Integer> processes = new HashMap<>();
+
+  /**
+   * Creates the load and starts discovering the commands in {@code runners}.
+   *
+   * @param messages receives error messages for the user
+   * @param abort stops the run with the given reason, after an error in the test's setup
+   */
+  public CommandLoad(
+      List<CommandRunner> runners,
+      Scheduler scheduler,
+      RandomGenerator random,
+      Recorder recorder,
+      Consumer<String> messages,
+      Consumer<String> abort) {
+    this.scheduler = scheduler;
+    this.recorder = recorder;
+    this.messages = messages;
+    this.abort = abort;
+    this.composer = TestCommandScheduler.of(runners, scheduler, random, this);
+  }
+
+  /**
+   * Runs the setup commands, and then the driver commands concurrently with the faults.
+   *
+   * @param setupTimeout how long a {@code first_} command may run
+   * @return a stage that completes after the drivers have run for {@code duration}, or when the run
+   *     is stopped
+   */
+  public CompletionStage<?> runMainPhase(
+      Duration setupTimeout, Duration duration, Runnable startFaults) {
+    CompletableFuture<@Nullable Void> durationElapsed = new CompletableFuture<>();
+    CompletionStage<?> mainPhase =
+        composer
+            .thenCompose(loaded ->
+                loaded.prepare(setupTimeout.toNanos()).thenAccept(unused -> loaded.startDrivers()))
+            .thenCompose(unused -> {
+              if (stopped.isDone()) {
+                return stopped;
+              }
+              startFaults.run();
+              scheduler.after(duration.toNanos(), () -> durationElapsed.complete(null));
+              return durationElapsed;
+            });
+    return CompletableFuture.anyOf(mainPhase.toCompletableFuture(), stopped);
+  }
+
+  /**
+   * Stops the driver commands or waits for them to finish. Called after the faults have been
+   * healed.
+   */
+  public CompletionStage<@Nullable Void> end(Duration timeout) {
+    return composer.thenCompose(loaded -> loaded.endDrivers(timeout.toNanos()));
+  }
+
+  /** Runs the final commands, which follow all others. */
+  public CompletionStage<@Nullable Void> runFinalCommands() {
+    return composer.thenCompose(TestCommandScheduler::runFinalCommands);
+  }
+
+  public void stop() {
+    stopped.complete(null);
+    var unused = composer.thenAccept(TestCommandScheduler::cancel);
+  }
+
+  @Override
+  public void started(int slot, CommandRunner runner, TestCommand command) {
+    record(process(slot), EventType.INVOKE, command, runner.name(), null);
+  }
+
+  @Override
+  public void ended(int slot, TestCommand command, @Nullable TestCommandResult end, String reason) {
+    int process = process(slot);
+    boolean isFirst = command.kind() == CommandKind.FIRST;
+    if (end == null) {
+      record(process, EventType.INFO, command, null, new OperationError("ended", reason, false));
+      processes.put(slot, process + PROCESS_STRIDE);
+      if (isFirst) {
+        abortSetup(command + ": " + reason);
+      }
+    } else if (end.exitCode() == 0) {
+      record(process, EventType.OK, command, null, null);
+      end.missingProgram()
+          .filter(unused -> warned.add(command))
+          .ifPresent(line -> messages.accept("warning: " + command + " printed '" + line + "'"));
+    } else if (isFirst || end.couldNotExecute()) {
+      String error =
+          "%s exited with code %d%s"
+              .formatted(command, end.exitCode(), end.cause().map(": "::concat).orElse(""));
+      record(process, EventType.FAIL, command, null, CommandsChecker.setupFailed(error));
+      abortSetup(error);
+    } else {
+      messages.accept(command + " exited with code " + end.exitCode());
+      record(
+          process,
+          EventType.FAIL,
+          command,
+          null,
+          CommandsChecker.exited(end.exitCode(), end.output()));
+    }
+  }
+
+  /** Stops the run, because later failures would say nothing about the system. */
+  private void abortSetup(String error) {
+    abort.accept(CommandsChecker.SETUP_ERROR + error);
+  }
+
+  @Override
+  public void skipped(TestCommand command, String reason) {
+    messages.accept(command + " could not be run: " + reason);
+    int process = process(PROCESS_STRIDE - 1);
+    record(process, EventType.INVOKE, command, null, null);
+    record(process, EventType.FAIL, command, null, CommandsChecker.missed(reason));
+  }
+
+  private int process(int slot) {
+    return processes.getOrDefault(slot, slot);
+  }
+
+  private void record(
+      int process,
+      EventType type,
+      TestCommand command,
+      @Nullable String location,
+      @Nullable OperationError error) {
+    recorder.record(
+        new Event(
+            scheduler.nowNanos(),
+            process,
+            type,
+            command.file(),
+            null,
+            Json.NULL,
+            location,
+            error,
+            null));
+  }
+}

@@ -1,0 +1,128 @@
+package dev.faultline.harness.run.report;
+
+import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.assertions.AssertionsChecker;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.replicas.ReplicaChecker;
+import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.scenario.Scenario;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The checkers applied to a run: the workload's checker ({@code workloadChecker}) and the general
+ * ones, with a time limit for checking.
+ */
+public record CheckerSuite(
+    Checker workloadChecker, List<Checker> generalCheckers, Duration checkTime) {
+
+  /** Returns the checkers for a run of {@code scenario}, whose workload has {@code checker}. */
+  public static CheckerSuite of(Checker checker, Scenario scenario) {
+    return new CheckerSuite(
+        checker,
+        Checkers.generalCheckers(scenario.faults().requestedKinds()),
+        scenario.checkTime());
+  }
+
+  /**
+   * Runs all checkers and returns their results. Those of the assertions and replicas checkers are
+   * omitted if they had nothing to check, or nothing to add.
+   */
+  public List<CheckResult> check(Recording recording) {
+    Budget budget = new Budget(checkTime, Budget.standard().memoryBytes());
+    CheckResult main =
+        withSymptoms(workloadChecker.checkWithEvidence(recording, budget), recording);
+    boolean isInvalid = main.verdict() instanceof Verdict.Invalid;
+    return Stream.concat(
+            Stream.of(main),
+            generalCheckers.stream()
+                .map(checker -> checker.checkWithEvidence(recording, budget))
+                .filter(result -> !ReplicaChecker.isEmpty(result))
+                .filter(result -> !(isInvalid && ReplicaChecker.isOnlyOutOfOrder(result)))
+                .map(result ->
+                    result.checker().equals(ReplicaChecker.NAME)
+                        ? withSymptoms(result, recording)
+                        : result))
+        .filter(result -> !AssertionsChecker.isEmpty(result))
+        .toList();
+  }
+
+  /**
+   * Adds the symptoms that the workload's checker recognizes to the violations in {@code result}.
+   */
+  private CheckResult withSymptoms(CheckResult result, Recording recording) {
+    String summary = result.summary();
+    List<Finding> findings = new ArrayList<>();
+    for (Finding finding : result.findings()) {
+      boolean isViolation = finding.severity() == Finding.Severity.VIOLATION;
+      findings.add(isViolation ? workloadChecker.classify(finding, recording.history()) : finding);
+      if (findings.size() == 1) {
+        summary = summary.replace(finding.claim(), findings.getFirst().claim());
+      }
+    }
+    return new CheckResult(
+        result.checker(),
+        result.verdict(),
+        summary,
+        findings,
+        result.details(),
+        result.elapsedNanos(),
+        result.peakBytes());
+  }
+
+  /**
+   * Combines {@code results} into one verdict. A run that was stopped early is UNKNOWN, unless its
+   * history proves a violation.
+   */
+  public static Verdict verdict(List<CheckResult> results, History history) {
+    Verdict verdict =
+        results.stream().map(CheckResult::verdict).reduce(Verdict.valid(), Verdict::and);
+    if (verdict instanceof Verdict.Invalid) {
+      return verdict;
+    }
+    return FaultWindows.of(history)
+        .phase(NemesisEvents.STOPPED)
+        .map(stopped -> Verdict.unknown("the run was cut short: " + reason(stopped)))
+        .orElse(verdict);
+  }
+
+  /**
+   * Combines {@code results} into one verdict, taking into account problems that the history does
+   * not record.
+   *
+   * @param clientDefects descriptions of violations of the client contract
+   * @param infrastructureFailure the infrastructure failure that aborted the run, if any
+   */
+  public static Verdict verdict(
+      List<CheckResult> results,
+      History history,
+      List<String> clientDefects,
+      Optional<String> infrastructureFailure) {
+    Verdict verdict = verdict(results, history);
+    if (infrastructureFailure.isPresent()) {
+      return verdict instanceof Verdict.Invalid
+          ? verdict
+          : Verdict.unknown(infrastructureFailure.get());
+    }
+    return clientDefects.isEmpty()
+        ? verdict
+        : Verdict.unknown("a client broke its contract: " + clientDefects.getFirst()).and(verdict);
+  }
+
+  private static String reason(Phase stopped) {
+    return stopped.value().members().get("reason") instanceof Json.Text(String reason)
+        ? reason
+        : "nobody said why";
+  }
+}

@@ -1,0 +1,378 @@
+package dev.faultline.harness.run.setup;
+
+import com.google.common.collect.Comparators;
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.CapabilityTable;
+import dev.faultline.harness.cluster.CapabilityTable.Requirement;
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.cluster.ClusterLayout;
+import dev.faultline.harness.cluster.DiskFaultSupport;
+import dev.faultline.harness.cluster.LinkBackend;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.nemesis.ClusterFaults;
+import dev.faultline.harness.run.health.StagedStart;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.system.FaultProvider;
+import dev.faultline.harness.system.Maintenance;
+import dev.faultline.harness.system.PeerRouting;
+import dev.faultline.harness.system.SimulatedSystem;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.file.HttpMaintenance;
+import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.CustomFault;
+import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultKind;
+import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.fault.PartitionShape;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.SupportedFaults;
+import dev.faultline.nemeses.fault.Variant.Target;
+import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.MaintenancePlan;
+import dev.faultline.nemeses.plan.PlanGenerator;
+import dev.faultline.nemeses.plan.Trigger;
+import dev.faultline.results.text.ScreenText;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Determines which faults a scenario's cluster supports, and selects its link backend and fault
+ * plan.
+ *
+ * @param simulator runs the cluster; empty if the cluster is real
+ * @param faults the custom faults that the system and plugins provide
+ * @param userPlan the user's fault plan; empty if one is to be generated
+ */
+record FaultSetup(
+    Scenario scenario,
+    SystemUnderTest system,
+    Optional<Simulator> simulator,
+    List<FaultProvider> faults,
+    Optional<FaultPlan> userPlan) {
+
+  private static final Set<Capability> CLOCK_CAPABILITIES =
+      EnumSet.of(Capability.CLOCK_SET, Capability.CLOCK_RATE);
+
+  private static final Duration FINAL_DOWNTIME = Duration.ofMillis(200);
+
+  /**
+   * Creates an instance for a scenario. Plugins are searched for custom faults only if one may be
+   * needed, because a hunt makes thousands of runs that use only built-in faults.
+   *
+   * @param alwaysLoadCustomFaults whether arbitrary faults may be requested later, so that custom
+   *     faults must always be loaded
+   */
+  static FaultSetup of(
+      Scenario scenario,
+      SystemUnderTest system,
+      LoadedSystem loaded,
+      boolean alwaysLoadCustomFaults) {
+    List<? extends FaultKind> requested = requestedKinds(scenario, loaded.plan()).toList();
+    return new FaultSetup(
+        scenario,
+        system,
+        scenario.cluster().kind() == ClusterKind.SIMULATED
+            ? Optional.of(simulator(scenario, system, loaded))
+            : Optional.empty(),
+        alwaysLoadCustomFaults || hasCustomFaults(scenario, loaded)
+            ? loaded.faults(system, requested)
+            : List.of(),
+        loaded.plan());
+  }
+
+  /** Chooses the simulator for {@code system}, whichever kind of cluster the scenario names. */
+  static Simulator simulator(Scenario scenario, SystemUnderTest system, LoadedSystem loaded) {
+    List<FaultProvider> available =
+        hasCustomFaults(scenario, loaded) ? loaded.faults(system, List.of()) : List.of();
+    boolean hasBlockingFaults =
+        requestedKinds(scenario, loaded.plan())
+            .filter(CustomFault.class::isInstance)
+            .anyMatch(kind ->
+                available.stream()
+                    .noneMatch(each ->
+                        each instanceof HttpMaintenance && each.name().equals(kind.label())));
+    return SimulatorChoice.of(system, scenario.cluster().options(), hasBlockingFaults);
+  }
+
+  private static boolean hasCustomFaults(Scenario scenario, LoadedSystem loaded) {
+    return requestedKinds(scenario, loaded.plan())
+        .anyMatch(kind -> kind instanceof CustomFault || isShadowedByCustomFault(kind, loaded));
+  }
+
+  private static boolean isShadowedByCustomFault(FaultKind kind, LoadedSystem loaded) {
+    return CustomFault.isValidName(kind.label())
+        && loaded.faults(loaded.system(), List.of()).stream()
+            .anyMatch(fault -> fault.name().equals(kind.label()));
+  }
+
+  /** Returns whether the faults or the plan name the built-in fault {@code upgrade}. */
+  boolean requestsUpgrade() {
+    SupportedFaults supported = supported(linkBackend());
+    return userPlan
+        .map(plan -> plan.kinds().contains(StandardFault.UPGRADE))
+        .orElseGet(() ->
+            scenario.faults().kinds().stream()
+                .anyMatch(spec -> supported.resolve(spec).kind() == StandardFault.UPGRADE));
+  }
+
+  Platform platform() {
+    return simulator
+        .map(Simulator::platform)
+        .orElseGet(() -> Platform.ofReal(scenario.cluster().kind()));
+  }
+
+  private CapabilityTable table(LinkBackend links) {
+    return new CapabilityTable(
+        platform(), links, system, scenario.cluster().hosts().clocksMayBeSet());
+  }
+
+  /** Returns the faults that the cluster supports with {@code links}. */
+  SupportedFaults supported(LinkBackend links) {
+    Set<Capability> capabilities = table(links).capabilities();
+    // Not every host's kernel can slow down links, so a randomly chosen partition must not need it.
+    if (platform() == Platform.SSH && !needsSlowLinks()) {
+      capabilities.removeAll(List.of(Capability.SLOW, Capability.BANDWIDTH));
+    }
+    return ClusterFaults.supported(roles(links), platform(), capabilities, system, faults);
+  }
+
+  private boolean needsSlowLinks() {
+    return scenario.faults().plan().isPresent()
+        || scenario.faults().kinds().stream()
+            .anyMatch(spec ->
+                spec.kind() == StandardFault.SLOW
+                    || spec.kind() == StandardFault.BANDWIDTH
+                    || spec.variant().equals(Optional.of(PartitionShape.LAGGING_LEADER)));
+  }
+
+  LinkBackend linkBackend() {
+    List<LinkBackend> possible = availableBackends();
+    ClusterSettings cluster = scenario.cluster();
+    if (cluster.links().isEmpty()) {
+      return choose(possible);
+    }
+    LinkBackend requested = cluster.links().get();
+    if (!possible.contains(requested)) {
+      throw new UserError(
+          "links",
+          "%s with --cluster %s does not support '%s', only %s"
+              .formatted(
+                  system.name(),
+                  cluster.kind().label(),
+                  requested.label(),
+                  ScreenText.joinWithAnd(possible.stream().map(LinkBackend::label).toList())));
+    }
+    return requested;
+  }
+
+  /** Returns the link backends that this cluster can use, in order of preference. */
+  List<LinkBackend> availableBackends() {
+    ClusterSettings cluster = scenario.cluster();
+    StagedStart.validate(system, cluster);
+    if (cluster.kind() == ClusterKind.DOCKER && system.image(cluster.options()).isEmpty()) {
+      throw new UserError(
+          "cluster",
+          "no container image is defined for "
+              + system.name()
+              + "; its system file needs 'image', which --image can then replace");
+    }
+    if (cluster.kind() == ClusterKind.SSH && cluster.hosts().hosts().isEmpty()) {
+      throw new UserError(
+          "cluster",
+          "--cluster ssh requires --hosts, for example --hosts n1,n2,n3, or --hosts ./nodes for a file");
+    }
+    if (cluster.kind() == ClusterKind.EXISTING && cluster.endpoints().isEmpty()) {
+      throw new UserError(
+          "cluster",
+          "--cluster existing requires --endpoints, for example --endpoints 10.0.0.1:2379");
+    }
+    if (simulator.isEmpty()
+        && SimulatorChoice.inProcess(system).filter(SimulatedSystem::isOnlySimulated).isPresent()) {
+      throw new UserError(
+          "cluster", system.name() + " runs only in simulation; use --cluster simulated");
+    }
+    return cluster.kind().backends().stream()
+        .filter(links -> links != LinkBackend.PROXIES || canUseProxies())
+        .toList();
+  }
+
+  private boolean canUseProxies() {
+    ClusterKind kind = scenario.cluster().kind();
+    Roles roles = roles(LinkBackend.PROXIES);
+    return roles.named().isEmpty()
+        ? ClusterLayout.canProxyPeers(system, kind)
+        : !roles.links().isEmpty();
+  }
+
+  private Roles roles(LinkBackend links) {
+    ClusterSettings cluster = scenario.cluster();
+    return ClusterLayout.rolesOf(system, cluster.nodeNames(), cluster.kind(), links);
+  }
+
+  /**
+   * Returns the first backend in {@code possible} that supports all requested faults, or the first
+   * backend if none does.
+   */
+  LinkBackend choose(List<LinkBackend> possible) {
+    ClusterSettings cluster = scenario.cluster();
+    Predicate<SupportedFaults> supportsRequested =
+        userPlan
+            .<Predicate<SupportedFaults>>map(plan ->
+                supported ->
+                    supported
+                        .capabilities()
+                        .containsAll(plan.requiredCapabilities(cluster.nodes())))
+            .orElse(supported -> scenario.faults().kinds().stream().allMatch(supported::includes));
+    return possible.stream()
+        .filter(links -> supportsRequested.test(supported(links)))
+        .findFirst()
+        .orElse(possible.getFirst()); // Validating the plan reports what is unsupported.
+  }
+
+  FaultPlan plan(LinkBackend links, List<String> warnings) {
+    SupportedFaults supported = supported(links);
+    try {
+      FaultPlan plan = userPlan.orElseGet(() -> generatePlan(supported, warnings));
+      plan.check(scenario.cluster().nodeNames(), supported);
+      return plan;
+    } catch (PlanException e) {
+      throw new UserError(
+          userPlan.isPresent() ? "plan" : "faults",
+          String.join(" ", withReasons(e.messageWithRemedy(), links)));
+    }
+  }
+
+  /**
+   * Returns {@code advice} followed by any known reasons why the cluster does not support the
+   * requested faults.
+   */
+  private List<String> withReasons(String advice, LinkBackend links) {
+    CapabilityTable table = table(links);
+    List<String> sentences = new ArrayList<>(List.of(advice));
+    if (links == LinkBackend.DIRECT
+        && system.peerRouting() == PeerRouting.DIRECT
+        && requestedKinds(scenario, userPlan)
+            .anyMatch(kind -> kind.isNetworkFault() || kind == StandardFault.PARTITION)) {
+      sentences.add(
+          "The nodes of "
+              + system.name()
+              + " connect to each other directly, so no proxy can be put between processes. Use --cluster docker, which has a packet filter"
+              + (system.image(scenario.cluster().options()).isPresent()
+                  ? "."
+                  : ", and add 'image' to the system file."));
+    }
+    List<Requirement> unmetForMembership =
+        RunSetup.isRequested(StandardFault.MEMBER, scenario)
+            ? table.unmet(Capability.MEMBERS)
+            : List.of();
+    if (unmetForMembership.contains(Requirement.ETCD_SERVER)) {
+      sentences.add("Among simulated Linux programs, only etcd can change its membership.");
+    }
+    if (unmetForMembership.contains(Requirement.MEMBERSHIP)
+        && SimulatorChoice.inProcess(system).isEmpty()) {
+      sentences.add(
+          "%s does not define how to change its membership: add 'members' to its system file, or membership() to its driver."
+              .formatted(system.name()));
+    }
+    if (RunSetup.isRequested(StandardFault.CLOCK, scenario)
+        && !table.capabilities().containsAll(CLOCK_CAPABILITIES)) {
+      boolean needsSetClocksFlag =
+          table.unmet(Capability.CLOCK_SET).equals(List.of(Requirement.SET_CLOCKS));
+      sentences.add(
+          needsSetClocksFlag
+              ? "Changing the clocks of SSH hosts requires --set-clocks."
+              : "Some clock faults are not possible for %s: %s."
+                  .formatted(system.name(), system.timekeeping().reason()));
+    }
+    if (!scenario.faults().failpoints().isEmpty()
+        && !table.capabilities().contains(Capability.FAILPOINTS)) {
+      sentences.add("Failpoints need a Linux program or a Java server with --cluster simulated.");
+    }
+    if (RunSetup.isRequested(StandardFault.DISK, scenario)
+        && table.unmet(Capability.DISK).contains(Requirement.FUSE)) {
+      DiskFaultSupport.missingPrerequisite(scenario.cluster().kind())
+          .ifPresent(prerequisite -> sentences.add("Disk faults require " + prerequisite + "."));
+    }
+    return sentences;
+  }
+
+  private static Stream<? extends FaultKind> requestedKinds(
+      Scenario scenario, Optional<FaultPlan> userPlan) {
+    return userPlan.isPresent()
+        ? userPlan.get().kinds().stream()
+        : scenario.faults().kinds().stream().map(FaultSpec::kind);
+  }
+
+  private FaultPlan generatePlan(SupportedFaults supported, List<String> warnings) {
+    FaultSettings faultSettings = scenario.faults();
+    List<FaultSpec> kinds =
+        new ArrayList<>(faultSettings.kinds().stream().map(supported::resolve).distinct().toList());
+    // The steps of an upgrade are not drawn one by one; see UpgradeSetup.
+    kinds.remove(new FaultSpec(StandardFault.UPGRADE, Optional.empty()));
+    if (kinds.stream().anyMatch(spec -> spec.kind() == StandardFault.UPGRADE)) {
+      throw new PlanException(
+          "a variant or target of upgrade can be named only in a plan",
+          "Use --upgrade-to, and --upgrade-rollback to roll back.");
+    }
+    List<FaultSpec> maintenance = kinds.stream().filter(this::isMaintenance).toList();
+    kinds.removeAll(maintenance);
+    boolean simulatesPrograms = simulator.filter(Simulator::runsPrograms).isPresent();
+    PlanGenerator.Settings settings =
+        new PlanGenerator.Settings(
+            scenario.cluster().nodeNames(),
+            supported,
+            kinds,
+            faultSettings.interval(),
+            faultSettings.duration(),
+            scenario.load().duration(),
+            simulatesPrograms);
+    PlanGenerator.GeneratedPlan generated =
+        PlanGenerator.generate(scenario.seed().fork("faults").random(), settings);
+    if (!generated.omitted().isEmpty()) {
+      warnings.add(
+          "these faults do not fit into --duration and are skipped: " + generated.omitted());
+    }
+    FaultPlan plan =
+        MaintenancePlan.addTo(
+            faultSettings.until().map(generated.plan()::withEnd).orElse(generated.plan()),
+            maintenance,
+            settings,
+            scenario.seed().fork("maintenance").random());
+    List<FaultStep> steps = new ArrayList<>(plan.steps());
+    for (int i = 0; i < faultSettings.failpoints().size(); i++) {
+      steps.add(faultSettings.failpoints().get(i).toStep("p" + (i + 1), supported.roles()));
+    }
+    if (faultSettings.finalRestart()) {
+      steps.add(finalRestart());
+    }
+    return new FaultPlan(steps);
+  }
+
+  private FaultStep finalRestart() {
+    Duration total = scenario.load().duration();
+    Duration leadTime = Comparators.min(FINAL_DOWNTIME.multipliedBy(2), total);
+    return new FaultStep(
+        "final-restart",
+        new Trigger.At(total.minus(leadTime)),
+        leadTime.dividedBy(2),
+        new Fault(StandardFault.KILL, Target.ALL, List.of()));
+  }
+
+  private boolean isMaintenance(FaultSpec spec) {
+    return spec.kind() instanceof CustomFault(String name)
+        && faults.stream()
+            .anyMatch(each -> each instanceof Maintenance && each.name().equals(name));
+  }
+}

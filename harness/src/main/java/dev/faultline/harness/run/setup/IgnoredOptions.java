@@ -1,0 +1,125 @@
+package dev.faultline.harness.run.setup;
+
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the options and file keys that have no effect on any run of a command, before the first run
+ * starts. {@link OptionRule} decides whether such an option is refused or gets a warning. Not
+ * thread-safe.
+ */
+public final class IgnoredOptions {
+
+  /** On the command line, these replace a part of a file, whose other keys may then not apply. */
+  private static final List<ScenarioKey<?>> OVERRIDES =
+      List.of(ClusterSettings.SYSTEM, ClusterSettings.CLUSTER, FaultSettings.PLAN);
+
+  /** One occurrence of an option, on the command line or at a position in a file. */
+  private record Occurrence(ScenarioKey<?> key, Optional<String> filePosition) {}
+
+  private record Problem(String reason, boolean isError) {}
+
+  private final Map<Occurrence, Problem> ignored = new LinkedHashMap<>();
+  private final Set<Occurrence> used = new HashSet<>();
+
+  /** Checks the options of a single run; see {@link #check()}. */
+  public static List<String> check(GivenOptions given, RunRequest run) {
+    IgnoredOptions options = new IgnoredOptions();
+    options.add(given, run);
+    return options.check();
+  }
+
+  /**
+   * Returns a warning for each option that no run uses.
+   *
+   * @throws UserError if such an option asks for something to be tested
+   */
+  public List<String> check() {
+    List<String> warnings = new ArrayList<>();
+    ignored.forEach((option, problem) -> {
+      String name = option.key().word();
+      if (problem.isError()) {
+        throw new UserError(
+            option.filePosition().orElse("--" + name),
+            "'" + name + "' would have no effect: " + problem.reason());
+      }
+      warnings.add(
+          option.filePosition().map(position -> position + ": '" + name + "'").orElse("--" + name)
+              + " is ignored: "
+              + problem.reason());
+    });
+    return warnings;
+  }
+
+  /** Records which of the user's options take effect in {@code run}. */
+  public void add(GivenOptions given, RunRequest run) {
+    boolean overridesFile =
+        OVERRIDES.stream()
+            .anyMatch(key -> given.text(key).isPresent() && given.filePosition(key).isEmpty());
+    for (ScenarioKey<?> key : given.chosenKeys()) {
+      Occurrence option = new Occurrence(key, given.filePosition(key));
+      boolean isError = !overridesFile || option.filePosition().isEmpty();
+      Optional<Problem> problem =
+          refusal(key, given, run)
+              .map(reason -> new Problem(reason, isError))
+              .or(() ->
+                  OptionRule.of(key)
+                      .warning()
+                      .evaluate(run)
+                      .map(reason -> new Problem(reason, false)));
+      if (problem.isEmpty()) {
+        used.add(option);
+        ignored.remove(option);
+      } else if (!used.contains(option)) {
+        ignored.putIfAbsent(option, problem.get());
+      }
+    }
+  }
+
+  /** Returns whether every option has taken effect in some run so far. */
+  public boolean isEmpty() {
+    return ignored.isEmpty();
+  }
+
+  /** Returns the keys that a command line must omit in order to reproduce {@code run}. */
+  public static List<ScenarioKey<?>> refusedKeys(GivenOptions given, RunRequest run) {
+    return given.chosenKeys().stream().filter(key -> refusal(key, given, run).isPresent()).toList();
+  }
+
+  /** Returns the settings that a hunt of {@code scenario} would vary in vain. */
+  public static List<ScenarioKey<?>> unusedSettings(Scenario scenario) {
+    List<ScenarioKey<?>> keys = new ArrayList<>();
+    if (OptionRule.lacksHeartbeat(scenario).isPresent()) {
+      keys.add(ClusterSettings.HEARTBEAT);
+    }
+    if (OptionRule.lacksClients(scenario).isPresent()) {
+      keys.addAll(List.of(LoadSettings.CONCURRENCY, LoadSettings.CLIENTS, LoadSettings.RATE));
+    }
+    return keys;
+  }
+
+  private static Optional<String> refusal(ScenarioKey<?> key, GivenOptions given, RunRequest run) {
+    Optional<String> reason = OptionRule.of(key).refusal().evaluate(run);
+    if (!key.equals(ClusterSettings.NODES)) {
+      return reason;
+    }
+    // The scenario has only the actual number, which roles, services or hosts may determine.
+    int nodes = run.scenario().cluster().nodes();
+    return given
+        .text(key)
+        .filter(text -> !text.matches("0*" + nodes))
+        .map(unused -> reason.orElse("each host or endpoint is one node"));
+  }
+}

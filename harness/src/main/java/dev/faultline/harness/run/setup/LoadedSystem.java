@@ -1,0 +1,355 @@
+package dev.faultline.harness.run.setup;
+
+import com.google.common.collect.Maps;
+import dev.faultline.harness.Loopback;
+import dev.faultline.harness.Plugins;
+import dev.faultline.harness.TextFile;
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.compose.ComposedSystem;
+import dev.faultline.harness.existing.ExistingCluster;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.PlanSource;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SystemChoice;
+import dev.faultline.harness.scenario.WorkloadCatalog;
+import dev.faultline.harness.scenario.Workloads;
+import dev.faultline.harness.system.FaultProvider;
+import dev.faultline.harness.system.Maintenance;
+import dev.faultline.harness.system.SimulatedSystem;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.file.BuiltInSystems;
+import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.harness.system.file.Systems;
+import dev.faultline.harness.system.machine.RunCertificates;
+import dev.faultline.nemeses.NearestName;
+import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.CustomFault;
+import dev.faultline.nemeses.fault.FaultKind;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.workloads.Workload;
+import dev.faultline.workloads.WorkloadFactory;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.rules.NamedOperation;
+import dev.faultline.workloads.rules.RulesWorkload;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.URLClassLoader;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The system that a scenario names and the available workloads, together with the class loader of
+ * the user's plugins. Close it when none of the plugins' classes is in use any more.
+ *
+ * <p>The system and the workloads must share one class loader, because clients identify an
+ * operation by its class.
+ *
+ * @param plan the user's fault plan, if any; kept here because a pipe can be read only once
+ */
+record LoadedSystem(
+    SystemUnderTest system,
+    WorkloadCatalog workloads,
+    Optional<FaultPlan> plan,
+    URLClassLoader plugins)
+    implements AutoCloseable {
+
+  /** The system file argument that enables membership changes. */
+  private static final String MEMBERSHIP_ARGUMENT = "members=true";
+
+  /**
+   * Loads the system of {@code scenario}.
+   *
+   * @throws UserError if the system does not exist or does not accept the scenario's options
+   */
+  static LoadedSystem of(Scenario scenario) {
+    ClusterSettings cluster = scenario.cluster();
+    URLClassLoader plugins = Plugins.loader(cluster.plugins());
+    try {
+      Optional<FaultPlan> plan = scenario.faults().plan().map(PlanSource::plan);
+      return new LoadedSystem(
+          system(scenario, plan, Optional.empty(), plugins),
+          cluster.plugins().isEmpty()
+              ? WorkloadCatalog.ofClassPath()
+              : WorkloadCatalog.load(plugins),
+          plan,
+          plugins);
+    } catch (RuntimeException e) {
+      close(plugins);
+      throw e instanceof UserError error ? scenario.withFilePosition(error) : e;
+    }
+  }
+
+  /** Returns this system in another {@code version}, which its file must allow. */
+  LoadedSystem inVersion(Scenario scenario, String version) {
+    return new LoadedSystem(
+        system(scenario, plan, Optional.of(version), plugins), workloads, plan, plugins);
+  }
+
+  private static SystemUnderTest system(
+      Scenario scenario, Optional<FaultPlan> plan, Optional<String> version, ClassLoader plugins) {
+    ClusterSettings cluster = scenario.cluster();
+    String name = cluster.system();
+    List<String> arguments = new ArrayList<>(cluster.options().arguments());
+    if (RunSetup.isRequested(StandardFault.MEMBER, scenario)
+        || plan.stream().anyMatch(given -> given.kinds().contains(StandardFault.MEMBER))) {
+      arguments.addFirst(MEMBERSHIP_ARGUMENT); // The user's arguments come later and override it.
+    }
+    try {
+      return switch (scenario.system()) {
+        case SystemChoice.Composed(var compose) -> compose.system(plugins);
+        case SystemChoice.DefinitionFile(Path file) ->
+            SystemFile.read(file, version, arguments, plugins);
+        case SystemChoice.Unreadable file -> throw file.cause();
+        case SystemChoice.JavaClass unused ->
+            Plugins.instance(SystemUnderTest.class, name, "system", plugins);
+        case SystemChoice.BuiltIn builtIn ->
+            SystemFile.read(
+                builtIn.path(), version.or(() -> BuiltInSystems.version(name)), arguments, plugins);
+        case SystemChoice.Registered unused ->
+            (cluster.plugins().isEmpty() ? Systems.ofClassPath() : Systems.discover(plugins))
+                .named(name);
+      };
+    } catch (IllegalArgumentException e) {
+      throw new UserError("system", String.valueOf(e.getMessage()));
+    } catch (NoSuchFileException unused) {
+      throw new UserError("system", TextFile.notFoundMessage(Path.of(name)));
+    } catch (TextFile.UnreadableException e) {
+      throw new UserError("system", String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw new UserError("system", name + " cannot be read: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Returns the custom faults provided by the system and by plugins. A fault requested by its class
+   * name needs no entry in META-INF.
+   *
+   * @param configuredSystem this system, with TLS configured if the run uses it
+   * @param requested the requested fault kinds
+   */
+  List<FaultProvider> faults(
+      SystemUnderTest configuredSystem, Collection<? extends FaultKind> requested) {
+    List<FaultProvider> faults = new ArrayList<>(configuredSystem.faults());
+    try {
+      for (FaultProvider found : ServiceLoader.load(FaultProvider.class, plugins)) {
+        faults.removeIf(
+            custom -> custom instanceof Maintenance && custom.name().equals(found.name()));
+        faults.add(found);
+      }
+      for (FaultKind kind : requested) {
+        if (kind instanceof CustomFault custom
+            && custom.isClassName()
+            && !has(faults, custom.label())) {
+          faults.add(Plugins.instance(FaultProvider.class, custom.label(), "faults", plugins));
+        }
+      }
+    } catch (ServiceConfigurationError | LinkageError e) {
+      throw new UserError("plugin", Plugins.explain(e));
+    }
+    for (FaultProvider fault : faults) {
+      String name = fault.name();
+      if (!CustomFault.isValidName(name)
+          || faults.stream().filter(other -> other.name().equals(name)).count() > 1) {
+        throw new UserError(
+            "faults",
+            ("%s defines a fault with the invalid or duplicate name '%s'; use a unique name of"
+                    + " lowercase letters, digits and dashes")
+                .formatted(fault.getClass().getName(), name));
+      }
+    }
+    return faults;
+  }
+
+  private static boolean has(List<FaultProvider> faults, String name) {
+    return faults.stream().anyMatch(fault -> fault.name().equals(name));
+  }
+
+  void check(Scenario scenario) {
+    Optional<String> deviation = scenario.cluster().options().deviation();
+    List<String> names = system.deviations().stream().map(SystemUnderTest.KnownBug::name).toList();
+    if (deviation.isPresent() && !names.contains(deviation.get())) {
+      throw new UserError(
+          "deviation",
+          "%s has no deviation '%s'%s%s"
+              .formatted(
+                  system.name(),
+                  deviation.get(),
+                  NearestName.hint(deviation.get(), names),
+                  names.isEmpty()
+                      ? "; 'list deviations' shows which systems have deviations"
+                      : " (available: " + String.join(", ", names) + ")"));
+    }
+    checkServices(scenario.cluster());
+    Optional<String> refusal = system.refusal(scenario.cluster().options());
+    if (refusal.isPresent()) {
+      throw new UserError(system.name(), refusal.get());
+    }
+  }
+
+  private void checkServices(ClusterSettings cluster) {
+    Roles roles = system.roles(cluster.nodeNames());
+    if (!(system instanceof ComposedSystem) && !roles.named().isEmpty()) {
+      if (!roles.nodes().equals(cluster.services())) {
+        throw new UserError(
+            "services",
+            "the roles of %s have the nodes %s; remove --services, and choose the targets of faults as in --faults kill:%s"
+                .formatted(
+                    system.name(),
+                    String.join(", ", roles.nodes()),
+                    roles.all().getFirst().name()));
+      }
+      return;
+    }
+    List<String> known =
+        system instanceof ComposedSystem composed
+            ? List.copyOf(composed.services().keySet())
+            : List.of();
+    for (String service : cluster.services()) {
+      if (!known.contains(service)) {
+        throw new UserError(
+            "services",
+            known.isEmpty()
+                ? "services can be named only for a Compose file; use --nodes with a number"
+                : "unknown service '"
+                    + service
+                    + "'"
+                    + NearestName.hintWithChoices(service, known));
+      }
+    }
+    if (roles.clientNodes().isEmpty()) {
+      throw new UserError(
+          "services", "no service under 'clients' is a node; add one to --services");
+    }
+    if (!known.isEmpty() && cluster.kind() != ClusterKind.DOCKER) {
+      throw new UserError(
+          "cluster",
+          "Compose services always run in containers; remove --cluster, and use 'campaign' instead of 'hunt'");
+    }
+  }
+
+  /**
+   * Returns the system configured for TLS with {@code certificates}, or unchanged if there are
+   * none.
+   *
+   * @throws UserError if the system does not support TLS
+   */
+  SystemUnderTest withTls(Optional<RunCertificates> certificates) {
+    if (certificates.isEmpty()) {
+      return system;
+    }
+    Optional<? extends SystemUnderTest> secured = system.withTls(certificates.get().client());
+    if (secured.isEmpty()) {
+      throw new UserError(
+          "tls",
+          system.name()
+              + (system.roles(List.of()).supporting().isEmpty()
+                  ? " has no TLS configuration; add 'tls' to its system file, or implement withTls() in its class"
+                  : " has a role without TLS configuration; add 'tls' to every role"));
+    }
+    return secured.get();
+  }
+
+  @Override
+  public void close() {
+    close(plugins);
+  }
+
+  private static void close(URLClassLoader loader) {
+    try {
+      loader.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Rejects a run whose workload needs operations that the system's clients do not support.
+   *
+   * @throws UserError listing the unsupported operations
+   */
+  static void requireSupportedOperations(RunRequest run) {
+    if (run.scenario().cluster().kind() == ClusterKind.EXISTING) {
+      ExistingCluster.validate(run.system());
+    }
+    Set<Class<? extends Operation>> supported;
+    try (ClientFactory clients = clients(run.system(), run.scenario())) {
+      supported = clients.supports(); // No client is opened, since no node is running yet.
+    } catch (RuntimeException unused) { // For example, a system that only a test accesses.
+      return; // The error is reported when the clients are opened.
+    }
+    List<Class<? extends Operation>> missing = unsupportedOperations(run.workload(), supported);
+    if (!missing.isEmpty()) {
+      throw new UserError(
+          "workload " + run.workload().name(),
+          ("clients of %s do not support %s, only %s%s. Supported workloads: %s. A custom driver"
+                  + " can declare more operations in supports().")
+              .formatted(
+                  run.system().name(),
+                  names(missing),
+                  names(supported),
+                  missing.equals(List.of(Operation.CompareAndSet.class))
+                      ? "; disable compare-and-set with --cas 0"
+                      : "",
+                  supportedWorkloads(supported)));
+    }
+  }
+
+  private static List<Class<? extends Operation>> unsupportedOperations(
+      Workload workload, Set<Class<? extends Operation>> supported) {
+    return workload.needs().stream()
+        .filter(needed -> supported.stream().noneMatch(type -> type.isAssignableFrom(needed)))
+        .toList();
+  }
+
+  private static String supportedWorkloads(Set<Class<? extends Operation>> supported) {
+    WorkloadCatalog catalog = WorkloadCatalog.ofClassPath();
+    List<String> possible = new ArrayList<>();
+    if (supported.contains(NamedOperation.Question.class)) {
+      possible.add(RulesWorkload.NAME);
+    }
+    for (WorkloadFactory factory : catalog.all()) {
+      GivenOptions named = GivenOptions.ofOptions(Map.of(Workloads.WORKLOAD, factory.name()));
+      if (unsupportedOperations(catalog.choose(Scenario.resolve(named)).workload(), supported)
+          .isEmpty()) {
+        possible.add(factory.name());
+      } else if (unsupportedOperations(
+              catalog
+                  .choose(Scenario.resolve(named.with(Scenario.keyNamed("cas"), "0")))
+                  .workload(),
+              supported)
+          .isEmpty()) {
+        possible.add(factory.name() + " with --cas 0");
+      }
+    }
+    return possible.isEmpty() ? "none of the built-in ones" : String.join(", ", possible);
+  }
+
+  private static String names(Collection<Class<? extends Operation>> operations) {
+    return operations.stream().map(Class::getSimpleName).sorted().collect(Collectors.joining(", "));
+  }
+
+  private static ClientFactory clients(SystemUnderTest system, Scenario scenario) {
+    Duration timeout = scenario.load().timeout();
+    Optional<SimulatedSystem> inProcess = SimulatorChoice.inProcess(system);
+    if (scenario.cluster().kind() == ClusterKind.SIMULATED && inProcess.isPresent()) {
+      return inProcess.get().simulatedClients(Map.of(), timeout);
+    }
+    InetSocketAddress placeholder = Loopback.at(0);
+    return system.clients(Maps.toMap(scenario.cluster().nodeNames(), node -> placeholder), timeout);
+  }
+}

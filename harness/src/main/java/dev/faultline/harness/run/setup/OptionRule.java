@@ -1,0 +1,224 @@
+package dev.faultline.harness.run.setup;
+
+import com.google.common.base.Preconditions;
+import com.google.common.collect.Maps;
+import dev.faultline.harness.TextFile;
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SystemChoice;
+import dev.faultline.harness.scenario.WorkloadCatalog;
+import dev.faultline.harness.scenario.Workloads;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.programs.LinuxSimulator;
+import dev.faultline.nemeses.fault.FaultKind;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.workloads.commands.CommandsWorkload;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * States when a scenario key has no effect on a run, and what follows from that. Every built-in key
+ * must have a rule, or this class fails to load and no run starts.
+ *
+ * @param refusal returns why a run would not test what the key asks for, so that a pass would
+ *     mislead
+ * @param warning returns why the key only tunes something that a run does not have. That is no
+ *     error, because released commands that reproduce a run contain such keys
+ */
+record OptionRule(Reason refusal, Reason warning) {
+
+  /** Returns why a key has no effect on a run; empty if it has one. */
+  interface Reason {
+    Optional<String> evaluate(RunRequest run);
+  }
+
+  /** These take effect in every run, or {@link RunSetup} refuses them. */
+  private static final List<String> ALWAYS_USED =
+      List.of(
+          "name",
+          "seed",
+          "system",
+          "plugin",
+          "cluster",
+          "links",
+          "services",
+          "tls",
+          "workload",
+          "duration",
+          "timeout",
+          "skip-operations",
+          "commands",
+          "plan",
+          "election",
+          "start-timeout",
+          "recovery",
+          "check-time");
+
+  /** These are refused where {@link ScenarioKey#unused} gives a reason. */
+  private static final List<String> REFUSED_IF_UNUSED =
+      List.of(
+          "nodes",
+          "failpoint",
+          "final-restart",
+          "upgrade-rollback",
+          "hosts",
+          "endpoints",
+          "chaos-file",
+          "chaos-command",
+          "branch",
+          "simulated-as");
+
+  /**
+   * These get a warning there, as do the options of workloads. See also {@link UnusedBuildError}.
+   */
+  private static final List<String> WARNED_IF_UNUSED =
+      List.of(
+          "program",
+          "image",
+          "user",
+          "ssh-config",
+          "set-clocks",
+          "every",
+          "fault-duration",
+          "fault-until",
+          "without",
+          "always");
+
+  private static final Map<ScenarioKey<?>, OptionRule> BUILT_IN =
+      Maps.toMap(Scenario.keys(), OptionRule::create);
+
+  /** Returns the rule for a built-in key, or for an option of a plugin's workload. */
+  static OptionRule of(ScenarioKey<?> key) {
+    return BUILT_IN.getOrDefault(key, ofWorkload(key));
+  }
+
+  private static OptionRule create(ScenarioKey<?> key) {
+    Reason declared = run -> key.unused().apply(run.scenario());
+    return switch (key.word()) {
+      case "deviation" -> refusing(OptionRule::alreadyRunningReason);
+      case "arguments" ->
+          warning(run ->
+              alreadyRunningReason(run).filter(unused -> run.scenario().system().file().isEmpty()));
+      case "heartbeat" ->
+          warning(run -> alreadyRunningReason(run).or(() -> lacksHeartbeat(run.scenario())));
+      case "concurrency", "clients", "rate" -> warning(run -> lacksClients(run.scenario()));
+      case "faults" ->
+          new OptionRule(
+              run ->
+                  declared
+                      .evaluate(run)
+                      .filter(unused ->
+                          !run.scenario().faults().kinds().stream()
+                              .allMatch(fault -> plansFault(run, fault.kind()))),
+              declared);
+      case "upgrade-to" ->
+          refusing(run ->
+              reason(!plansFault(run, StandardFault.UPGRADE), "the plan has no upgrade steps"));
+      case "corrupt-files" ->
+          warning(run ->
+              reason(!plansFault(run, StandardFault.CORRUPT), "it requires --faults corrupt"));
+      case "wipe-on-restart" ->
+          warning(run ->
+              reason(
+                  run.plan().kinds().stream()
+                      .allMatch(kind ->
+                          kind.isNetworkFault()
+                              || kind == StandardFault.PARTITION
+                              || kind == StandardFault.PAUSE),
+                  "no fault kills a node"));
+      // Released hunts gave the faults of Java servers to every simulator.
+      case "with" -> new OptionRule(declared, OptionRule::unsupportedFault);
+      case String name when ALWAYS_USED.contains(name) -> warning(OptionRule::never);
+      case String name when REFUSED_IF_UNUSED.contains(name) -> refusing(declared);
+      case String name when WARNED_IF_UNUSED.contains(name) -> warning(declared);
+      default -> {
+        Preconditions.checkState(Workloads.options().contains(key), "--%s has no OptionRule", key);
+        yield ofWorkload(key);
+      }
+    };
+  }
+
+  private static OptionRule ofWorkload(ScenarioKey<?> key) {
+    return warning(run ->
+        key.unused()
+            .apply(run.scenario())
+            .or(() ->
+                reason(
+                    !WorkloadCatalog.optionsOf(run.scenario()).contains(key.word()),
+                    "the workload " + run.workload().name() + " does not have it")));
+  }
+
+  private static OptionRule refusing(Reason reason) {
+    return new OptionRule(reason, OptionRule::never);
+  }
+
+  private static OptionRule warning(Reason reason) {
+    return new OptionRule(OptionRule::never, reason);
+  }
+
+  private static Optional<String> never(RunRequest unused) {
+    return Optional.empty();
+  }
+
+  private static Optional<String> reason(boolean holds, String text) {
+    return holds ? Optional.of(text) : Optional.empty();
+  }
+
+  private static boolean plansFault(RunRequest run, FaultKind fault) {
+    return run.plan().kinds().stream().anyMatch(kind -> kind.label().equals(fault.label()));
+  }
+
+  private static Optional<String> alreadyRunningReason(RunRequest run) {
+    return reason(
+        run.scenario().cluster().kind() == ClusterKind.EXISTING,
+        "an existing cluster is already running");
+  }
+
+  static Optional<String> lacksClients(Scenario scenario) {
+    return reason(
+        scenario.workload().equals(CommandsWorkload.NAME), "test commands generate the load");
+  }
+
+  static Optional<String> lacksHeartbeat(Scenario scenario) {
+    SystemChoice system = scenario.system();
+    List<Path> files = new ArrayList<>(system.file().stream().toList());
+    system.roles().ifPresent(roles -> files.addAll(roles.includedFiles()));
+    try {
+      for (Path file : files) {
+        if (TextFile.read(file).contains("{heartbeat.ms}")) {
+          return Optional.empty();
+        }
+      }
+    } catch (IOException unused) {
+      return Optional.empty(); // The file was a pipe, and has been read already.
+    }
+    return reason(!files.isEmpty(), "the system file does not use {heartbeat.ms}");
+  }
+
+  private static Optional<String> unsupportedFault(RunRequest run) {
+    boolean isInProcess = !run.simulatesPrograms();
+    boolean hasJavaNodes =
+        !isInProcess
+            && !(run.simulator().orElseThrow() instanceof LinuxSimulator linux
+                && linux.javaNodes().isEmpty());
+    for (SimulatorFault fault : run.scenario().simulatorFaults().enabled()) {
+      boolean isSupported =
+          switch (fault) {
+            case THREAD_STALLS, STATIC_FIELD_RACES -> hasJavaNodes;
+            case CRASH_AFTER_WRITE -> hasJavaNodes || isInProcess;
+            case CONCURRENT_RECONFIGURATION, LEADER_CHURN -> isInProcess;
+            default -> true;
+          };
+      if (!isSupported) {
+        return Optional.of(
+            "the simulator that runs " + run.system().name() + " does not have " + fault.label());
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,212 @@
+package dev.faultline.harness.run.setup;
+
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.cluster.NodeProvisioning;
+import dev.faultline.harness.docker.Engine;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.system.ContainerImage;
+import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.file.EtcdSystem;
+import dev.faultline.results.RunDirectory;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The SHA-256 checksums of the files that make up the system under test: its system file, the
+ * plugins, the executables, scripts and jars on the nodes' command lines, and the container images.
+ * Programs that a script starts and shared libraries are not covered.
+ *
+ * <p>A seed reproduces a run only with the same programs, so a run stores their checksums, in the
+ * format of sha256sum(1). An image's line is a comment for that program.
+ *
+ * @param byFile the checksums by absolute path, or by "image " and the reference
+ */
+public record ProgramChecksums(SortedMap<String, String> byFile) {
+
+  private static final Pattern LINE = Pattern.compile("(?:# )?(\\p{XDigit}{64})  (.+)");
+  private static final Pattern PATH_LIST = Pattern.compile("[=" + File.pathSeparator + "]");
+  private static final String IMAGE_PREFIX = "image ";
+  private static final int ID_DIGITS = 12;
+
+  public ProgramChecksums {
+    byFile = Collections.unmodifiableSortedMap(new TreeMap<>(byFile));
+  }
+
+  /** Computes the checksums of the programs that {@code request} would run now. */
+  public static ProgramChecksums of(RunRequest request) {
+    return of(request, request.images());
+  }
+
+  /** Like {@link #of(RunRequest)}, but covers only those of its images that are given. */
+  static ProgramChecksums of(RunRequest request, List<ContainerImage> images) {
+    ClusterSettings cluster = request.scenario().cluster();
+    NavigableSet<Path> files = new TreeSet<>(cluster.plugins());
+    request.scenario().system().file().ifPresent(files::add);
+    boolean isLocal =
+        cluster.kind() == ClusterKind.PROCESS || cluster.kind() == ClusterKind.SIMULATED;
+    // The bundled server is part of Faultline, whose version a run records anyway.
+    boolean isBundled =
+        SimulatorChoice.inProcess(request.system()).isPresent()
+            && cluster.options().program().isEmpty();
+    // A plugin for real processes may create files when it is asked for a command, so it must not
+    // be asked with placeholder addresses.
+    boolean hasKnownCommand =
+        cluster.kind() == ClusterKind.SIMULATED
+            || request.scenario().system().file().isPresent()
+            || request.system() instanceof EtcdSystem;
+    if (isLocal && !isBundled && hasKnownCommand) {
+      commandArguments(request.system(), cluster.options(), cluster)
+          .forEach(argument -> files.addAll(filesIn(argument)));
+    } else if (isLocal) {
+      // A build of the bundled server is a directory of jars.
+      Stream.of(cluster.options().program(), request.scenario().upgrade().target())
+          .flatMap(Optional::stream)
+          .map(name -> Path.of(name).toAbsolutePath())
+          .forEach(build ->
+              files.addAll(Files.isDirectory(build) ? filesIn(build + "/*") : List.of(build)));
+    }
+    request
+        .upgrade()
+        .filter(unused -> isLocal && hasKnownCommand)
+        .ifPresent(next ->
+            commandArguments(next.system(), next.options(), cluster)
+                .forEach(argument -> files.addAll(filesIn(argument))));
+    SortedMap<String, String> checksums = new TreeMap<>();
+    for (Path file : files) {
+      String checksum = checksum(file);
+      if (!checksum.isEmpty()) {
+        checksums.put(file.toAbsolutePath().normalize().toString(), checksum);
+      }
+    }
+    try {
+      for (ContainerImage image : images) {
+        Engine.connect()
+            .imageId(image.reference())
+            .ifPresent(
+                id -> checksums.put(IMAGE_PREFIX + image.reference(), id.replace("sha256:", "")));
+      }
+    } catch (EnvironmentException | RuntimeException unused) {
+      // The run reports a missing or lost engine. Its client wraps I/O errors in plain exceptions.
+    }
+    return new ProgramChecksums(checksums);
+  }
+
+  private static NavigableSet<String> commandArguments(
+      SystemUnderTest system, SystemOptions options, ClusterSettings cluster) {
+    NavigableSet<String> arguments = new TreeSet<>();
+    List<String> nodes = new ArrayList<>(cluster.nodeNames());
+    for (int i = 0; i < nodes.size(); i++) {
+      try {
+        arguments.addAll(
+            system.process(NodeProvisioning.placeholderAddresses(system, nodes), options).words());
+      } catch (EnvironmentException unused) {
+        // The program is missing, which starting the run reports.
+      }
+      Collections.rotate(nodes, -1);
+    }
+    return arguments;
+  }
+
+  /** Returns the files that {@code argument} names by absolute paths, also as a Java class path. */
+  private static List<Path> filesIn(String argument) {
+    List<Path> files = new ArrayList<>();
+    for (String part : PATH_LIST.splitAsStream(argument).toList()) {
+      try {
+        Path path = Path.of(part);
+        if (!path.isAbsolute() || path.startsWith("/dev") || path.startsWith("/proc")) {
+          continue; // For example, /dev/stderr may be redirected to a regular file.
+        }
+        if (path.endsWith("*")) {
+          files.addAll(MoreFiles.listFiles(path.resolveSibling("")));
+        } else {
+          files.add(path);
+        }
+      } catch (IOException | InvalidPathException unused) {
+        // The word only looks like a path.
+      }
+    }
+    return files;
+  }
+
+  /** Returns the checksum of {@code file}; empty unless it is a readable regular file. */
+  static String checksum(Path file) {
+    try {
+      return Files.isRegularFile(file)
+          ? MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString()
+          : "";
+    } catch (IOException unused) {
+      return "";
+    }
+  }
+
+  /** Reads the checksums of a stored run. Runs of earlier releases have none. */
+  public static ProgramChecksums read(RunDirectory run) throws IOException {
+    SortedMap<String, String> checksums = new TreeMap<>();
+    if (Files.isRegularFile(run.checksums())) {
+      for (String line : Files.readAllLines(run.checksums())) {
+        Matcher entry = LINE.matcher(line);
+        if (entry.matches()) {
+          checksums.put(entry.group(2), entry.group(1));
+        }
+      }
+    }
+    return new ProgramChecksums(checksums);
+  }
+
+  /** Stores the checksums in {@code run}, unless there are none. */
+  public void write(RunDirectory run) throws IOException {
+    if (!byFile.isEmpty()) {
+      Files.writeString(
+          run.checksums(),
+          byFile.entrySet().stream()
+              .map(entry ->
+                  (entry.getKey().startsWith(IMAGE_PREFIX) ? "# " : "")
+                      + entry.getValue()
+                      + "  "
+                      + entry.getKey()
+                      + "\n")
+              .collect(Collectors.joining()));
+    }
+  }
+
+  /**
+   * Returns the recorded files whose content is not among the {@code current} programs. A file that
+   * was only moved does not count.
+   */
+  public List<String> missingFrom(ProgramChecksums current) {
+    return byFile.keySet().stream()
+        .filter(file -> !current.byFile.containsValue(byFile.get(file)))
+        .toList();
+  }
+
+  /** Returns a short identifier of the build that does not depend on paths; empty if unknown. */
+  public String id() {
+    String all = String.join("", new TreeSet<>(byFile.values()));
+    return all.isEmpty()
+        ? ""
+        : Hashing.sha256()
+            .hashString(all, StandardCharsets.US_ASCII)
+            .toString()
+            .substring(0, ID_DIGITS);
+  }
+}

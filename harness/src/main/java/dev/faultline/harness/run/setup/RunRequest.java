@@ -1,0 +1,196 @@
+package dev.faultline.harness.run.setup;
+
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.cluster.LinkBackend;
+import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.cluster.NodeProvisioning;
+import dev.faultline.harness.cluster.Upgrade;
+import dev.faultline.harness.compose.ComposedSystem;
+import dev.faultline.harness.compose.RestartPolicy;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.nemesis.ClusterFaults;
+import dev.faultline.harness.nemesis.CustomFaults;
+import dev.faultline.harness.nemesis.RestartSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.system.ContainerImage;
+import dev.faultline.harness.system.FaultProvider;
+import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.harness.system.StartStage;
+import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.machine.RunCertificates;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.SupportedFaults;
+import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.workloads.Workload;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The fully resolved configuration of a run.
+ *
+ * @param simulator runs the cluster; empty if the cluster is real
+ * @param faults the custom faults that the system and plugins provide
+ * @param links the backend that injects network faults
+ * @param upgrade the version to which the plan upgrades nodes
+ * @param runsDirectory the parent directory of run directories
+ * @param reproduceCommands the commands that reproduce this run, best first
+ * @param certificates the TLS certificates of the nodes and clients, if TLS is enabled; {@code
+ *     system} is already configured with them
+ * @param keepData whether to keep the nodes' data even if the run is valid
+ * @param watch observes the nodes if they are simulated
+ */
+public record RunRequest(
+    Scenario scenario,
+    SystemUnderTest system,
+    Optional<Simulator> simulator,
+    List<FaultProvider> faults,
+    LinkBackend links,
+    Workload workload,
+    FaultPlan plan,
+    Optional<Upgrade> upgrade,
+    Path runsDirectory,
+    List<String> reproduceCommands,
+    Optional<RunCertificates> certificates,
+    boolean keepData,
+    NodeWatch watch) {
+
+  public RunRequest {
+    faults = List.copyOf(faults);
+    reproduceCommands = List.copyOf(reproduceCommands);
+  }
+
+  /** Returns whether the run requires a JVM with patched JDK classes, and this JVM is not one. */
+  public boolean needsPatchedJvm() {
+    return simulator.filter(Simulator::needsPatchedJvm).isPresent();
+  }
+
+  /** Returns whether the run simulates unmodified programs. */
+  public boolean simulatesPrograms() {
+    return simulator.filter(Simulator::runsPrograms).isPresent();
+  }
+
+  /** Returns the stages of the cluster's start. An existing cluster is never set up. */
+  public List<StartStage> startStages() {
+    return scenario.cluster().kind() == ClusterKind.EXISTING
+        ? List.of()
+        : system.startStages(scenario.cluster().nodeNames());
+  }
+
+  /**
+   * Returns the stages whose order a restart must respect. Compose services are started by their
+   * cluster, so each gets a stage here. A restart policy takes the place of supervision.
+   */
+  public List<StartStage> restartStages() {
+    if (!(system instanceof ComposedSystem composed)) {
+      return startStages();
+    }
+    return composed.services().values().stream()
+        .filter(service -> scenario.cluster().nodeNames().contains(service.name()))
+        .map(service ->
+            new StartStage(
+                service.name(),
+                "",
+                List.of(service.name()),
+                service.restart().condition() == RestartPolicy.Condition.NONE
+                    ? List.copyOf(service.startsAfter().keySet())
+                    : List.of(),
+                List.of()))
+        .toList();
+  }
+
+  private FaultSetup faultSetup() {
+    return new FaultSetup(scenario, system, simulator, faults, Optional.empty());
+  }
+
+  /** Returns the faults that the cluster would support with the link backend {@code other}. */
+  public SupportedFaults supportedFaults(LinkBackend other) {
+    return faultSetup().supported(other);
+  }
+
+  /**
+   * Returns the custom faults of the system and plugins, bound to {@code cluster}.
+   *
+   * @param ledger receives entries for the faults that the next run must end if this one is killed
+   */
+  public CustomFaults customFaults(
+      Scheduler loop, ManagedCluster cluster, Consumer<String> ledger) {
+    return faults.isEmpty()
+        ? CustomFaults.NONE
+        : new ClusterFaults(loop, cluster, faultSetup().platform(), system, faults, ledger);
+  }
+
+  /** Returns what the plan's faults may do to a node before they restart it. */
+  public RestartSettings restartSettings() {
+    List<String> nodes = scenario.cluster().nodeNames();
+    // The files that Faultline writes are the node's configuration, not its data.
+    Set<String> configuration = new HashSet<>();
+    for (String node : plan.nodesOf(StandardFault.CORRUPT)) {
+      configuration.addAll(
+          system
+              .files(
+                  NodeProvisioning.placeholderAddresses(system, nodes, node),
+                  scenario.cluster().options())
+              .keySet());
+    }
+    return new RestartSettings(
+        scenario.faults().wipeOnRestart(),
+        scenario.seed().fork("corruption"),
+        scenario.faults().corruptible().and(file -> !configuration.contains(file)),
+        upgrade.map(Upgrade::nodes).orElse(List.of()));
+  }
+
+  public RunRequest with(FaultPlan other) {
+    return with(other, keepData, watch);
+  }
+
+  public RunRequest with(NodeWatch other) {
+    return with(plan, keepData, other);
+  }
+
+  public RunRequest keepingData(boolean keep) {
+    return with(plan, keep, watch);
+  }
+
+  private RunRequest with(FaultPlan otherPlan, boolean keep, NodeWatch otherWatch) {
+    return new RunRequest(
+        scenario,
+        system,
+        simulator,
+        faults,
+        links,
+        workload,
+        otherPlan,
+        upgrade,
+        runsDirectory,
+        reproduceCommands,
+        certificates,
+        keep,
+        otherWatch);
+  }
+
+  /** Returns the images that the run uses, before and after an upgrade; none outside Docker. */
+  public List<ContainerImage> images() {
+    if (scenario.cluster().kind() != ClusterKind.DOCKER) {
+      return List.of();
+    }
+    return Stream.concat(
+            images(system, scenario.cluster().options()),
+            upgrade.stream().flatMap(next -> images(next.system(), next.options())))
+        .distinct()
+        .toList();
+  }
+
+  private Stream<ContainerImage> images(SystemUnderTest version, SystemOptions options) {
+    return version instanceof ComposedSystem composed
+        ? composed.services(options).values().stream().map(service -> service.image())
+        : scenario.cluster().nodeNames().stream()
+            .flatMap(node -> version.systemOf(node).image(options).stream());
+  }
+}

@@ -1,0 +1,227 @@
+package dev.faultline.harness.run.setup;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.NodeProvisioning;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.cluster.Upgrade;
+import dev.faultline.harness.compose.ComposedSystem;
+import dev.faultline.harness.compose.Service;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.UpgradeSettings;
+import dev.faultline.harness.simulation.bundled.RaftSystem;
+import dev.faultline.harness.system.Launch;
+import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.file.DeclaredSystem;
+import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.SupportedFaults;
+import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.nemeses.plan.UpgradePlan;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Resolves and validates {@code --upgrade-to}, and adds the upgrade to a run's fault plan. */
+final class UpgradeSetup {
+  private static final String KEY = UpgradeSettings.UPGRADE_TO.word();
+
+  /** Matches a version number, which may follow the system's name as in {@code --system}. */
+  private static final Pattern VERSION = Pattern.compile("(?:([^:/]+):)?(\\d[\\w.+-]*)");
+
+  private static final Pattern IMAGE = Pattern.compile("[A-Za-z0-9][\\w./:@-]*");
+
+  private final FaultSetup cluster;
+  private final Scenario scenario;
+  private final SystemUnderTest system;
+  private final SystemOptions options;
+  private final List<String> nodes;
+
+  UpgradeSetup(FaultSetup cluster) {
+    this.cluster = cluster;
+    this.scenario = cluster.scenario();
+    this.system = cluster.system();
+    this.options = scenario.cluster().options();
+    // Like --program and --image, an upgrade applies to the role that gets the clients, or to the
+    // Compose services whose image is from the same repository.
+    List<String> all = scenario.cluster().nodeNames();
+    this.nodes = system instanceof ComposedSystem ? all : system.roles(all).clientNodes();
+  }
+
+  /**
+   * Returns the upgrade that the scenario asks for, if any. Never contacts Docker.
+   *
+   * @param versions loads another version of a system whose file declares one
+   * @throws UserError if the upgrade is impossible, or is needed and has no target
+   */
+  Optional<Upgrade> resolve(Function<String, SystemUnderTest> versions) {
+    if (scenario.upgrade().target().isEmpty()) {
+      if (cluster.requestsUpgrade()) {
+        throw new UserError(
+            cluster.userPlan().isPresent() ? "plan" : "faults",
+            "the fault upgrade requires --upgrade-to with the new program or image");
+      }
+      return Optional.empty();
+    }
+    checkPlatform();
+    String target = scenario.upgrade().target().get();
+    Optional<String> declared =
+        system instanceof DeclaredSystem file ? file.version() : Optional.empty();
+    Matcher version = VERSION.matcher(target);
+    Upgrade upgrade;
+    if (declared.isPresent()
+        && version.matches()
+        && (version.group(1) == null
+            || (version.group(1).equals(system.name()) && cluster.platform() != Platform.DOCKER))
+        && !Files.exists(Path.of(target))) {
+      String number = version.group(2);
+      upgrade = new Upgrade(versions.apply(number), options, declared.get(), number, nodes);
+      requireDifferentLaunch(upgrade);
+    } else if (cluster.platform() == Platform.DOCKER) {
+      upgrade = toImage(target);
+    } else {
+      String from = options.program().or(() -> declared).orElse(system.name());
+      upgrade =
+          new Upgrade(
+              system, optionsWith(Optional.of(target), options.image()), from, target, nodes);
+    }
+    if (cluster.platform() != Platform.DOCKER) {
+      checkProgram(upgrade);
+    }
+    return Optional.of(upgrade);
+  }
+
+  private void checkPlatform() {
+    Platform platform = cluster.platform();
+    if (platform == Platform.IN_PROCESS_SIMULATOR) {
+      throw new UserError(
+          KEY,
+          "the simulated nodes of %s have no program to replace; use --cluster process%s"
+              .formatted(
+                  system.name(), system instanceof RaftSystem ? ", or --system raft-server" : ""));
+    }
+    if (platform == Platform.SSH || platform == Platform.EXISTING) {
+      throw new UserError(KEY, "upgrades require --cluster process, docker or simulated");
+    }
+  }
+
+  /** Rejects a version number that would be reported, although the nodes start as before. */
+  private void requireDifferentLaunch(Upgrade upgrade) {
+    try {
+      boolean isSame =
+          cluster.platform() == Platform.DOCKER
+              ? upgrade.system().image(options).equals(system.image(options))
+              : launch(upgrade.system(), options).equals(launch(system, options));
+      if (isSame && !upgrade.to().equals(upgrade.from())) {
+        throw new UserError(
+            KEY,
+            "%s starts its nodes in the same way for every version; give the new program or image instead"
+                .formatted(system.name()));
+      }
+    } catch (EnvironmentException unused) {
+      // The check of the program reports this.
+    }
+  }
+
+  private Launch launch(SystemUnderTest version, SystemOptions versionOptions)
+      throws EnvironmentException {
+    return version.process(
+        NodeProvisioning.placeholderAddresses(
+            version, scenario.cluster().nodeNames(), nodes.getFirst()),
+        versionOptions);
+  }
+
+  private Upgrade toImage(String image) {
+    if (!IMAGE.matcher(image).matches()) {
+      throw new UserError(
+          KEY, "'" + image + "' is not an image name, which --cluster docker requires");
+    }
+    SystemOptions next = optionsWith(options.program(), Optional.of(image));
+    if (!(system instanceof ComposedSystem composed)) {
+      String from = system.image(options).orElseThrow().reference();
+      return new Upgrade(system, next, from, image, nodes);
+    }
+    Map<String, Service> before = composed.services(options);
+    List<String> affected =
+        nodes.stream()
+            .filter(node -> Objects.requireNonNull(before.get(node)).hasRepositoryOf(image))
+            .toList();
+    if (affected.isEmpty()) {
+      throw new UserError(
+          KEY,
+          "no node uses another tag of '%s'; the nodes' images are %s"
+              .formatted(
+                  image,
+                  nodes.stream()
+                      .map(node -> Objects.requireNonNull(before.get(node)).image().reference())
+                      .distinct()
+                      .collect(Collectors.joining(", "))));
+    }
+    String from = Objects.requireNonNull(before.get(affected.getFirst())).image().reference();
+    return new Upgrade(system, next, from, image, affected);
+  }
+
+  private SystemOptions optionsWith(Optional<String> program, Optional<String> image) {
+    return new SystemOptions(
+        options.deviation(),
+        options.heartbeat(),
+        options.electionTimeout(),
+        program,
+        image,
+        options.arguments(),
+        options.simulatedAs(),
+        options.elsewhere());
+  }
+
+  private void checkProgram(Upgrade upgrade) {
+    try {
+      String program = launch(upgrade.system(), upgrade.options()).words().getFirst();
+      if (Files.isDirectory(Path.of(program))) {
+        throw new UserError(KEY, program + " is a directory; give the path of the executable");
+      }
+    } catch (EnvironmentException e) {
+      throw new UserError(KEY, e.what() + ". " + e.remedy().replace("--program", "--" + KEY));
+    }
+    if (cluster.simulator().isPresent()
+        && SimulatorChoice.of(upgrade.system(), upgrade.options(), false).platform()
+            != cluster.platform()) {
+      throw new UserError(
+          KEY,
+          "only one of the two versions can run in the Java simulator; use --simulated-as linux");
+    }
+  }
+
+  /** Returns {@code plan} with the steps of {@code upgrade}, unless the user gave the plan. */
+  FaultPlan plan(FaultPlan plan, Upgrade upgrade, SupportedFaults supported) {
+    if (cluster.userPlan().isPresent()) {
+      Set<String> named = plan.nodesOf(StandardFault.UPGRADE);
+      if (!upgrade.nodes().containsAll(named)) {
+        throw new UserError(
+            "plan", "--upgrade-to applies only to " + String.join(", ", upgrade.nodes()));
+      }
+      return plan;
+    }
+    try {
+      FaultPlan combined =
+          UpgradePlan.addTo(
+              plan,
+              upgrade.nodes(),
+              scenario.upgrade().rollback(),
+              scenario.load().duration(),
+              scenario.seed().fork("upgrade").random());
+      combined.check(scenario.cluster().nodeNames(), supported);
+      return combined;
+    } catch (PlanException e) {
+      throw new UserError(KEY, e.messageWithRemedy());
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package dev.faultline.harness.run.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.checkers.Verdict;
+import dev.faultline.harness.StoredData;
+import dev.faultline.results.ExitCode;
+import dev.faultline.results.RunResults;
+import dev.faultline.results.RunSummary;
+import dev.faultline.results.WallClockAnchor;
+import dev.faultline.results.text.ScreenStyle;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs that were stored before are opened, judged and stored again. */
+class ReanalysisTest {
+
+  @TempDir Path scratch;
+
+  @Test
+  void aValidRunOfTheFirstReleaseIsJudgedAsItWas() throws Exception {
+    Path run = unpack("run-valid");
+    RunSummary before = RunSummary.read(run.resolve("run.json"));
+
+    RunReport report = Reanalysis.of(run);
+    report.store();
+
+    assertThat(report.exitCode()).isEqualTo(ExitCode.VALID);
+    RunSummary after = RunSummary.read(run.resolve("run.json"));
+    assertThat(after)
+        .usingRecursiveComparison()
+        .ignoringFields("recheck", "recoveryNanos")
+        .isEqualTo(before);
+    // The first release omitted the time that healing itself took.
+    assertThat(after.recoveryNanos()).isEqualTo(90_325_287L).isGreaterThan(before.recoveryNanos());
+    assertThat(RunResults.read(run.resolve("results.json")).errorTable()).isNotEmpty();
+  }
+
+  @Test
+  void aViolationOfTheFirstReleaseUsesTheCurrentWording() throws Exception {
+    RunReport report = Reanalysis.of(unpack("run-invalid"));
+    report.store();
+
+    assertThat(report.exitCode()).isEqualTo(ExitCode.INVALID);
+    assertThat(report.screen(ScreenStyle.STORED))
+        .contains("n2 cut off from the others from 55.5 s")
+        .contains("leader: n2, term 20")
+        .doesNotContain("in the nodes' logs");
+  }
+
+  @Test
+  void aRunThatWasKilledIsRepeatedFromItsOwnScenario() throws Exception {
+    Path run = killed();
+    RunSummary summary = Reanalysis.of(run).summary();
+
+    assertThat(summary.again())
+        .containsExactly(
+            "./faultline run -f '"
+                + run.resolve("scenario.yaml")
+                + "' --plan '"
+                + run.resolve("plan.json")
+                + "'");
+    assertThat(summary.recheck()).isEqualTo("./faultline analyze '" + run + "'");
+    summary.write(run.resolve("run.json"));
+    Path moved = Files.move(run, scratch.resolve("elsewhere"));
+    assertThat(Reanalysis.of(moved).summary().again().getFirst())
+        .as("a run that was moved, or fetched from another machine")
+        .startsWith("./faultline run -f " + moved.resolve("scenario.yaml"));
+    assertThat(summary.clock())
+        .isEqualTo(new WallClockAnchor(Instant.parse("2026-11-23T02:14:07Z"), 5));
+  }
+
+  @Test
+  void aVerdictFromOutsideTheHistoryCanMakeARunUnknown() throws Exception {
+    Path run = killed();
+    RunReport of = Reanalysis.of(run);
+    RunReport valid =
+        new RunReport(
+            of.metadata(),
+            of.directory(),
+            of.history(),
+            List.of(),
+            Verdict.valid(),
+            ExitCode.VALID);
+    assertThat(valid.withVerdict(Verdict.unknown("a client broke its contract")).exitCode())
+        .isEqualTo(ExitCode.UNKNOWN);
+  }
+
+  private Path killed() throws IOException {
+    Path run = Files.createDirectory(scratch.resolve("a killed run"));
+    Files.writeString(run.resolve("scenario.yaml"), "seed: '0x2a'\nplan: '/elsewhere/plan.json'\n");
+    Files.writeString(run.resolve("plan.json"), "{\"version\": 1, \"steps\": []}");
+    Files.writeString(
+        run.resolve("history.ndjson"),
+        """
+        {"time":5,"process":"nemesis","type":"info","f":"clock","value":{"wall":"2026-11-23T02:14:07Z"}}
+        {"time":9,"process":0,"type":"invoke","f":"read","key":"k","value":null,"node":"n1"}
+        """);
+    return run;
+  }
+
+  private Path unpack(String name) throws IOException, InterruptedException {
+    return StoredData.unpack("1/" + name, scratch).resolve(name);
+  }
+}
