@@ -3,6 +3,7 @@ package dev.faultline.harness.unmodified;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.programs.ProgramLoop;
 import dev.faultline.harness.unmodified.hooks.Hooks;
+import dev.faultline.harness.unmodified.hooks.Statics;
 import dev.faultline.harness.unmodified.hooks.Threads;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -41,11 +42,16 @@ final class CarrierLoop extends ProgramLoop {
   }
 
   private static ThreadInfo[] dumpRealThreads() {
+    // A dump takes the identity hashes of other threads' locks. If they counted for the running
+    // process, its own hashes would depend on what those threads happen to be doing.
+    int process = Statics.process;
+    Statics.process = 0;
     Threads.showsRealThreads = true;
     try {
       return THREAD_BEAN.dumpAllThreads(true, false);
     } finally {
       Threads.showsRealThreads = false;
+      Statics.process = process;
     }
   }
 

@@ -264,11 +264,13 @@ class IsolationIT {
     private static final String CONTENDED = "contended";
 
     @Override
-    @SuppressWarnings("ThreadPriorityCheck") // So that it has the monitor at any time.
+    @SuppressWarnings("ThreadPriorityCheck") // Yields to hold the monitors at arbitrary times.
     public void run() {
       while (true) {
-        synchronized (CONTENDED) {
-          Thread.yield();
+        synchronized (new Object()) {
+          synchronized (CONTENDED) {
+            Thread.yield();
+          }
         }
         Thread.yield();
       }
@@ -284,6 +286,7 @@ class IsolationIT {
                 synchronized (CONTENDED) {
                   if (round % 100 == 0) {
                     System.out.println(number + " " + round + " at " + System.nanoTime());
+                    System.out.println(new Object().hashCode());
                   }
                 }
                 LockSupport.parkNanos(number * 1_000L + round);
@@ -303,7 +306,7 @@ class IsolationIT {
     List<String> first = printed(Disturbed.class, "first", 1);
     List<String> again = printed(Disturbed.class, "again", 1);
 
-    assertThat(first).hasSize(81).isEqualTo(again);
+    assertThat(first).hasSize(161).isEqualTo(again);
   }
 
   /** Has half of the JVM's memory, and a timer whose own task refers to it. */
