@@ -5,6 +5,7 @@ import dev.faultline.checkers.history.History;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +38,13 @@ public record FindingFactory(History history) {
    * key.
    *
    * @param key the lock or election concerned; empty if it has no name
+   * @param explanation supplies the sentence; if it throws, the finding says so instead
    * @param events one event of each operation in the evidence, ending with the operation that has
    *     the impossible result; negative indexes are ignored
    */
-  public Finding violation(Finding.Kind kind, String key, String sentence, int... events) {
+  public Finding violation(
+      Finding.Kind kind, String key, Supplier<String> explanation, int... events) {
+    String sentence = Explanations.sentence(explanation);
     String claim = kind.headline(key.isEmpty() ? sentence : sentence + " (key " + key + ")");
     return finding(kind, key, claim, events);
   }

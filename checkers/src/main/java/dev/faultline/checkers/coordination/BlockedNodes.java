@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Finds nodes through which a free lock or leadership cannot be acquired after the cluster has
@@ -104,14 +105,15 @@ final class BlockedNodes {
             && !attempts.grantingNodes.contains(node)
             && refusals.size() >= MIN_REFUSALS
             && nanos > limitNanos) {
-          String claim =
-              "%s through %s failed in %s after the cluster had recovered, although %s had granted it at %s and no client held it"
-                  .formatted(
-                      Plurals.of(refusals.size(), "attempt"),
-                      node,
-                      Times.duration(nanos),
-                      attempts.grantingNodes.getLast(),
-                      Times.instant(history.timeNanos(attempts.lastSuccess)));
+          Supplier<String> claim =
+              () ->
+                  "%s through %s failed in %s after the cluster had recovered, although %s had granted it at %s and no client held it"
+                      .formatted(
+                          Plurals.of(refusals.size(), "attempt"),
+                          node,
+                          Times.duration(nanos),
+                          attempts.grantingNodes.getLast(),
+                          Times.instant(history.timeNanos(attempts.lastSuccess)));
           findings.add(
               findingFactory
                   .violation(

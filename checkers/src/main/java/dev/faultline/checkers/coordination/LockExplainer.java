@@ -5,6 +5,7 @@ import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.JsonWriter;
+import java.util.function.Supplier;
 
 /**
  * Builds the findings for lock and election violations: their descriptions and the operations that
@@ -20,15 +21,16 @@ record LockExplainer(FindingFactory findingFactory, LockFunctions functions) {
     LockHold first = overlap.first();
     LockHold second = overlap.second();
     int lateWrite = firstLateWrite(overlap);
-    String claim =
-        "%s %s at %s, %s"
-            .formatted(
-                findingFactory.client(second.acquireCompletion()),
-                isElection() ? "was elected" : "acquired the lock",
-                findingFactory.timeOf(second.acquireCompletion()),
-                lateWrite < 0
-                    ? describeCurrentHolder(first, second)
-                    : describeLateWrite(first, lateWrite));
+    Supplier<String> claim =
+        () ->
+            "%s %s at %s, %s"
+                .formatted(
+                    findingFactory.client(second.acquireCompletion()),
+                    isElection() ? "was elected" : "acquired the lock",
+                    findingFactory.timeOf(second.acquireCompletion()),
+                    lateWrite < 0
+                        ? describeCurrentHolder(first, second)
+                        : describeLateWrite(first, lateWrite));
     return findingFactory.violation(
         CoordinationAnomaly.TWO_HOLDERS,
         key,
@@ -84,14 +86,15 @@ record LockExplainer(FindingFactory findingFactory, LockFunctions functions) {
   }
 
   Finding sameRevision(String key, Overlap overlap) {
-    String claim =
-        "%s and %s both %s at revision %s"
-            .formatted(
-                findingFactory.client(overlap.first().acquireCompletion()),
-                findingFactory.client(overlap.second().acquireCompletion()),
-                isElection() ? "led" : "held the lock",
-                JsonWriter.toString(
-                    findingFactory.history().value(overlap.second().acquireCompletion())));
+    Supplier<String> claim =
+        () ->
+            "%s and %s both %s at revision %s"
+                .formatted(
+                    findingFactory.client(overlap.first().acquireCompletion()),
+                    findingFactory.client(overlap.second().acquireCompletion()),
+                    isElection() ? "led" : "held the lock",
+                    JsonWriter.toString(
+                        findingFactory.history().value(overlap.second().acquireCompletion())));
     return findingFactory.violation(
         CoordinationAnomaly.TWO_HOLDERS,
         key,
@@ -101,14 +104,15 @@ record LockExplainer(FindingFactory findingFactory, LockFunctions functions) {
   }
 
   Finding missedLeader(String key, LockHold leader, int event) {
-    String claim =
-        "%s saw no leader at %s, although %s was elected at %s%s"
-            .formatted(
-                findingFactory.client(event),
-                findingFactory.timeOf(event),
-                findingFactory.client(leader.acquireCompletion()),
-                findingFactory.timeOf(leader.acquireCompletion()),
-                describeLease(leader, " and renewed its lease of %s at %s"));
+    Supplier<String> claim =
+        () ->
+            "%s saw no leader at %s, although %s was elected at %s%s"
+                .formatted(
+                    findingFactory.client(event),
+                    findingFactory.timeOf(event),
+                    findingFactory.client(leader.acquireCompletion()),
+                    findingFactory.timeOf(leader.acquireCompletion()),
+                    describeLease(leader, " and renewed its lease of %s at %s"));
     return findingFactory.violation(
         CoordinationAnomaly.MISSED_LEADER,
         key,

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Extracts from a history the periods during which processes held locks, and finds leases that
@@ -102,13 +103,14 @@ final class LockHoldReader {
         return;
       }
       if (history.timeNanos(event) < leasedUntil()) {
-        String claim =
-            "%s was told at %s that its lease had expired, although it had renewed the lease at %s for %s"
-                .formatted(
-                    findingFactory.client(event),
-                    findingFactory.timeOf(event),
-                    findingFactory.timeOf(renewal),
-                    Times.duration(ttlNanos));
+        Supplier<String> claim =
+            () ->
+                "%s was told at %s that its lease had expired, although it had renewed the lease at %s for %s"
+                    .formatted(
+                        findingFactory.client(event),
+                        findingFactory.timeOf(event),
+                        findingFactory.timeOf(renewal),
+                        Times.duration(ttlNanos));
         earlyExpiries.add(
             findingFactory.violation(
                 CoordinationAnomaly.LOST_LEASE, findingFactory.key(event), claim, renewal, event));

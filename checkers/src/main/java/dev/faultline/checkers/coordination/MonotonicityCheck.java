@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,13 +68,14 @@ final class MonotonicityCheck<N extends Comparable<N>> {
 
   /** Returns the finding for two completions whose values are out of order. */
   Finding violation(int before, int after) {
-    String claim =
-        "%s at %s, although %s at %s"
-            .formatted(
-                describeCompletion.apply(after),
-                findingFactory.timeOf(findingFactory.history().counterpart(after)),
-                describeCompletion.apply(before),
-                findingFactory.timeOf(before));
+    Supplier<String> claim =
+        () ->
+            "%s at %s, although %s at %s"
+                .formatted(
+                    describeCompletion.apply(after),
+                    findingFactory.timeOf(findingFactory.history().counterpart(after)),
+                    describeCompletion.apply(before),
+                    findingFactory.timeOf(before));
     return findingFactory.violation(kind, findingFactory.key(after), claim, before, after);
   }
 }

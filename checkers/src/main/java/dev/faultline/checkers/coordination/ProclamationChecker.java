@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,9 +145,11 @@ final class ProclamationChecker {
                 findingFactory.violation(
                     CoordinationAnomaly.GARBAGE_WORD,
                     key,
-                    "%s at %s, but no leader had proclaimed that value"
-                        .formatted(
-                            describe(response.event()), findingFactory.timeOf(response.event())),
+                    () ->
+                        "%s at %s, but no leader had proclaimed that value"
+                            .formatted(
+                                describe(response.event()),
+                                findingFactory.timeOf(response.event())),
                     response.event())));
   }
 
@@ -157,13 +160,14 @@ final class ProclamationChecker {
       Observation after = responses.get(i);
       int order = after.proclamation().compareTo(before.proclamation());
       if (order < 0 || (order != 0 && before.revision() == after.revision())) {
-        String claim =
-            "%s at revision %d, although %s at revision %d"
-                .formatted(
-                    describe(after.event()),
-                    after.revision(),
-                    describe(before.event()),
-                    before.revision());
+        Supplier<String> claim =
+            () ->
+                "%s at revision %d, although %s at revision %d"
+                    .formatted(
+                        describe(after.event()),
+                        after.revision(),
+                        describe(before.event()),
+                        before.revision());
         findings.add(
             findingFactory.violation(
                 CoordinationAnomaly.STALE_WORD, key, claim, before.event(), after.event()));

@@ -11,6 +11,7 @@ import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,12 +107,13 @@ final class CounterTracker extends StateTracker {
             findingFactory.violation(
                 EventualAnomaly.IMPOSSIBLE_SUM,
                 findingFactory.key(event),
-                "%s returned %d at %s, but the additions begun by then can only sum to %s"
-                    .formatted(
-                        node(event),
-                        value,
-                        findingFactory.timeOf(event),
-                        formatRange(sums.minReadable, sums.maxReadable)),
+                () ->
+                    "%s returned %d at %s, but the additions begun by then can only sum to %s"
+                        .formatted(
+                            node(event),
+                            value,
+                            findingFactory.timeOf(event),
+                            formatRange(sums.minReadable, sums.maxReadable)),
                 event));
       }
     }
@@ -166,19 +168,20 @@ final class CounterTracker extends StateTracker {
     }
     long indeterminateCount =
         sums.indeterminate.values().stream().mapToInt(Integer::intValue).sum();
-    String claim =
-        "%s returned %d in its final read at %s, but the acknowledged additions sum to %d%s"
-            .formatted(
-                node(event),
-                value(event),
-                findingFactory.timeOf(event),
-                sums.acknowledged,
-                indeterminateCount == 0
-                    ? ""
-                    : ", or with %s of unknown outcome to %s"
-                        .formatted(
-                            Plurals.of(indeterminateCount, "addition"),
-                            formatRange(sums.minFinal, sums.maxFinal)));
+    Supplier<String> claim =
+        () ->
+            "%s returned %d in its final read at %s, but the acknowledged additions sum to %d%s"
+                .formatted(
+                    node(event),
+                    value(event),
+                    findingFactory.timeOf(event),
+                    sums.acknowledged,
+                    indeterminateCount == 0
+                        ? ""
+                        : ", or with %s of unknown outcome to %s"
+                            .formatted(
+                                Plurals.of(indeterminateCount, "addition"),
+                                formatRange(sums.minFinal, sums.maxFinal)));
     findings.add(findingFactory.violation(EventualAnomaly.WRONG_SUM, key, claim, event));
   }
 

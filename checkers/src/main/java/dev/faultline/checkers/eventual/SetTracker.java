@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Checks a grow-only set with {@code add x} or {@code broadcast x}, and {@code read}, which returns
@@ -103,13 +104,14 @@ final class SetTracker extends StateTracker {
           findingFactory.violation(
               EventualAnomaly.GARBAGE_READ,
               key,
-              describeRead(event, value) + ", but no client added it",
+              () -> describeRead(event, value) + ", but no client added it",
               event));
     } else if (state.failed) {
-      String claim =
-          describeRead(event, value)
-              + ", but its addition failed at "
-              + findingFactory.timeOf(history.counterpart(state.invocation));
+      Supplier<String> claim =
+          () ->
+              describeRead(event, value)
+                  + ", but its addition failed at "
+                  + findingFactory.timeOf(history.counterpart(state.invocation));
       findings.add(
           findingFactory.violation(
               EventualAnomaly.ABORTED_READ, key, claim, state.invocation, event));
@@ -118,8 +120,10 @@ final class SetTracker extends StateTracker {
           findingFactory.violation(
               EventualAnomaly.DUPLICATE_ELEMENT,
               key,
-              "%s returned %s twice at %s, but it was added only once"
-                  .formatted(node(event), JsonWriter.toString(value), findingFactory.timeOf(event)),
+              () ->
+                  "%s returned %s twice at %s, but it was added only once"
+                      .formatted(
+                          node(event), JsonWriter.toString(value), findingFactory.timeOf(event)),
               state.invocation,
               event));
     } else if (state.confirmedEvent < 0) {
@@ -155,17 +159,20 @@ final class SetTracker extends StateTracker {
     Json value = lost.getFirst().getKey().value();
     ElementState state = lost.getFirst().getValue();
     boolean confirmedByRead = isRead(history.f(state.confirmedEvent));
-    String claim =
-        "%s did not return %s in its final read at %s, although %s at %s%s"
-            .formatted(
-                node(event),
-                JsonWriter.toString(value),
-                findingFactory.timeOf(invocation),
-                confirmedByRead
-                    ? node(state.confirmedEvent) + " had returned it"
-                    : findingFactory.client(state.confirmedEvent) + " had added it",
-                findingFactory.timeOf(state.confirmedEvent),
-                lost.size() == 1 ? "" : " (" + Plurals.of(lost.size(), "element") + " missing)");
+    Supplier<String> claim =
+        () ->
+            "%s did not return %s in its final read at %s, although %s at %s%s"
+                .formatted(
+                    node(event),
+                    JsonWriter.toString(value),
+                    findingFactory.timeOf(invocation),
+                    confirmedByRead
+                        ? node(state.confirmedEvent) + " had returned it"
+                        : findingFactory.client(state.confirmedEvent) + " had added it",
+                    findingFactory.timeOf(state.confirmedEvent),
+                    lost.size() == 1
+                        ? ""
+                        : " (" + Plurals.of(lost.size(), "element") + " missing)");
     findings.add(
         findingFactory.violation(
             EventualAnomaly.MISSING_ELEMENT,

@@ -10,6 +10,7 @@ import dev.faultline.checkers.transactions.models.Anomaly;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Finds operations that polled messages which cannot have been committed yet. Either operations
@@ -55,10 +56,17 @@ record CommitOrder(History history, Partitions partitions, LogViolations violati
     if (cycle.length() == 2 && cycle.anomaly() != Anomaly.G1C) {
       return; // Already reported as a read of an unsent message.
     }
+    violations.add(
+        LogAnomaly.CYCLE,
+        null,
+        LogViolations.NO_OFFSET,
+        () -> describe(cycle),
+        IntStream.range(0, cycle.length()).map(cycle::node).toArray());
+  }
+
+  private String describe(Cycle cycle) {
     List<String> steps = new ArrayList<>();
-    int[] operations = new int[cycle.length()];
-    for (int i = 0; i < operations.length; i++) {
-      operations[i] = cycle.node(i);
+    for (int i = 0; i < cycle.length(); i++) {
       steps.add(
           "#%d %s #%d"
               .formatted(
@@ -66,11 +74,6 @@ record CommitOrder(History history, Partitions partitions, LogViolations violati
                   cycle.kind(i) == Dependency.WR ? "polled a message from" : "began after",
                   history.place(cycle.node(i))));
     }
-    violations.add(
-        LogAnomaly.CYCLE,
-        null,
-        LogViolations.NO_OFFSET,
-        () -> "transactions depend on each other in a cycle: " + String.join(", ", steps),
-        operations);
+    return "transactions depend on each other in a cycle: " + String.join(", ", steps);
   }
 }

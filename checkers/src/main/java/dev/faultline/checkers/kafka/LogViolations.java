@@ -1,5 +1,6 @@
 package dev.faultline.checkers.kafka;
 
+import dev.faultline.checkers.Explanations;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.history.History;
@@ -42,10 +43,11 @@ final class LogViolations {
     List<Finding> shown = findings.computeIfAbsent(kind, unused -> new ArrayList<>());
     if (shown.size() < MAX_FINDINGS_PER_KIND) {
 
-      Finding finding =
-          findingFactory.violation(kind, log == null ? "" : log.key, claim.get(), events);
+      Finding finding = findingFactory.violation(kind, log == null ? "" : log.key, claim, events);
       List<String> excerpt =
-          log == null || offset == NO_OFFSET ? List.of() : List.of(log.excerptAround(offset));
+          log == null || offset == NO_OFFSET
+              ? List.of()
+              : Explanations.lines(() -> List.of(log.excerptAround(offset)));
       shown.add(finding.withLines(excerpt));
     }
     counts.merge(kind, 1L, Long::sum);

@@ -133,9 +133,9 @@ public final class ReplicaChecker implements Checker {
                   node.digest()));
     }
     About about = About.NOTHING.withNodes(outlier.node(), reference.node());
-    Divergence divergence = report.divergence().orElse(null);
-    if (divergence != null && !divergence.examples().isEmpty()) {
-      claim += "; " + describe(divergence);
+    Divergence divergence =
+        report.divergence().filter(each -> !each.examples().isEmpty()).orElse(null);
+    if (divergence != null) {
       about = divergence.revision() > 0 ? about.withRevisions(divergence.revision()) : about;
       for (ReplicaReport.Difference each : divergence.examples()) {
         lines.add("%s on %s: %s".formatted(each.key(), outlier.node(), each.outlier()));
@@ -147,7 +147,7 @@ public final class ReplicaChecker implements Checker {
         .violation(
             kind,
             "",
-            claim,
+            () -> divergence == null ? claim : claim + "; " + describe(divergence),
             inversion.map(Inversion::earlier).orElse(-1),
             inversion.map(Inversion::later).orElse(event))
         .with(about)
@@ -174,7 +174,7 @@ public final class ReplicaChecker implements Checker {
         .violation(
             ReplicaAnomaly.DECREASED_REVISION,
             "",
-            describe(history, inversion),
+            () -> describe(history, inversion),
             inversion.earlier(),
             inversion.later())
         .with(

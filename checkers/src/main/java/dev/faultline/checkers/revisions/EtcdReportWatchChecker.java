@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Checks the watch responses that a report of etcd's robustness tests stores next to its
@@ -199,13 +200,14 @@ public final class EtcdReportWatchChecker {
   /** Records the event whose read the model rejected with {@code finding}. */
   private void reportRejectedRead(Finding finding) {
     int offset = finding.events().getLast() - history.size();
-    String description =
-        offset < 0
-            ? "a watch delivered a change"
-            : List.copyOf(impliedReads.values()).get(offset / 2);
+    Supplier<String> description =
+        () ->
+            offset < 0
+                ? "a watch delivered a change"
+                : List.copyOf(impliedReads.values()).get(offset / 2);
     addViolation(
         RevisionAnomaly.WRONG_CHANGE,
-        description + ", which no order of the writes explains",
+        () -> description.get() + ", which no order of the writes explains",
         About.NOTHING,
         -1);
   }
@@ -224,9 +226,10 @@ public final class EtcdReportWatchChecker {
         String key = text(event, "Key");
         from = from == 0 ? revision : from;
         if (revision < last) {
+          long previous = last;
           addViolation(
               RevisionAnomaly.DISORDERED_CHANGE,
-              watchName + " delivered revision " + revision + " after revision " + last,
+              () -> watchName + " delivered revision " + revision + " after revision " + previous,
               About.NOTHING.withRevisions(revision, last),
               -1);
         }
@@ -242,21 +245,23 @@ public final class EtcdReportWatchChecker {
             || !(isPrefixWatch ? key.startsWith(prefix) : key.equals(prefix))) {
           addViolation(
               RevisionAnomaly.WRONG_CHANGE,
-              delivered + ", which is outside the watched range",
+              () -> delivered + ", which is outside the watched range",
               About.NOTHING.withRevisions(revision),
               -1);
         } else if (revision < reportedUntil) {
+          long progress = reportedUntil - 1;
           addViolation(
               RevisionAnomaly.DISORDERED_CHANGE,
-              delivered + " after a progress notification for revision " + (reportedUntil - 1),
-              About.NOTHING.withRevisions(revision, reportedUntil - 1),
+              () -> delivered + " after a progress notification for revision " + progress,
+              About.NOTHING.withRevisions(revision, progress),
               -1);
         }
         addReads(event, value, delivered);
         if (reported.computeIfAbsent(revision, unused -> new HashMap<>()).put(key, value) != null) {
           addViolation(
               RevisionAnomaly.REPEATED_CHANGE,
-              watchName + " delivered the change of " + key + " twice at revision " + revision,
+              () ->
+                  watchName + " delivered the change of " + key + " twice at revision " + revision,
               About.NOTHING.withRevisions(revision),
               -1);
         }
@@ -282,11 +287,13 @@ public final class EtcdReportWatchChecker {
                 String put = key + "=" + JsonWriter.toString(change.value());
                 addViolation(
                     seen == null ? RevisionAnomaly.MISSED_CHANGE : RevisionAnomaly.WRONG_CHANGE,
-                    seen == null
-                        ? "%s skipped %s at revision %s but delivered later changes"
-                            .formatted(watchName, put, revision)
-                        : "%s delivered %s=%s at revision %s, but that revision wrote %s"
-                            .formatted(watchName, key, JsonWriter.toString(seen), revision, put),
+                    () ->
+                        seen == null
+                            ? "%s skipped %s at revision %s but delivered later changes"
+                                .formatted(watchName, put, revision)
+                            : "%s delivered %s=%s at revision %s, but that revision wrote %s"
+                                .formatted(
+                                    watchName, key, JsonWriter.toString(seen), revision, put),
                     About.NOTHING.withRevisions(revision).withValue(key, change.value()),
                     change.event());
               }
@@ -297,7 +304,7 @@ public final class EtcdReportWatchChecker {
    * Records a violation. The watch is not in the history, so {@code event} is the write that it
    * contradicts.
    */
-  private void addViolation(RevisionAnomaly kind, String claim, About about, int event) {
+  private void addViolation(RevisionAnomaly kind, Supplier<String> claim, About about, int event) {
     findings.add(
         new FindingFactory(history)
             .violation(kind, "", claim, event)

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,12 +80,13 @@ final class InferredChanges {
             Read other = revealedBy.getOrDefault(before.getValue(), read);
             throw new InvariantViolation(
                 RevisionAnomaly.STALE_READ,
-                "%s, although client %d had read %s at revision %d"
-                    .formatted(
-                        ReadChecker.describeRead(read, key, value),
-                        other.process(),
-                        ReadChecker.describeEntry(key, before.getValue().value()),
-                        other.revision()),
+                () ->
+                    "%s, although client %d had read %s at revision %d"
+                        .formatted(
+                            ReadChecker.describeRead(read, key, value),
+                            other.process(),
+                            ReadChecker.describeEntry(key, before.getValue().value()),
+                            other.revision()),
                 ReadChecker.aboutRead(read, key, value)
                     .withRevisions(read.revision(), other.revision()),
                 other.invocation(),
@@ -102,15 +104,16 @@ final class InferredChanges {
           && change.key().startsWith(watch.prefix())
           && watch.batches().stream()
               .noneMatch(batch -> delivers(batch, change, read.revision()))) {
-        String claim =
-            "%s covered revisions %d to %d but has no event to explain that client %d read %s at revision %d"
-                .formatted(
-                    watch.name(),
-                    watch.firstRevision(),
-                    through,
-                    read.process(),
-                    ReadChecker.describeEntry(change.key(), change.value()),
-                    read.revision());
+        Supplier<String> claim =
+            () ->
+                "%s covered revisions %d to %d but has no event to explain that client %d read %s at revision %d"
+                    .formatted(
+                        watch.name(),
+                        watch.firstRevision(),
+                        through,
+                        read.process(),
+                        ReadChecker.describeEntry(change.key(), change.value()),
+                        read.revision());
         throw new InvariantViolation(
                 RevisionAnomaly.MISSED_CHANGE,
                 claim,

@@ -1,6 +1,7 @@
 package dev.faultline.checkers.revisions;
 
 import dev.faultline.checkers.About;
+import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -208,7 +210,7 @@ final class InstanceChecker {
       addViolation(
           RevisionAnomaly.LOST_LEASE,
           event,
-          "could not renew %s at %s, " + describeLastRenewal(instance),
+          () -> "could not renew %s at %s, " + describeLastRenewal(instance),
           instance);
     }
     if (history.type(event) == EventType.OK) {
@@ -228,7 +230,7 @@ final class InstanceChecker {
             addViolation(
                 RevisionAnomaly.LOST_LEASE,
                 event,
-                "saw by %2$s that %1$s was removed, " + describeLastRenewal(instance),
+                () -> "saw by %2$s that %1$s was removed, " + describeLastRenewal(instance),
                 instance);
             instances.remove(name);
           }
@@ -239,11 +241,11 @@ final class InstanceChecker {
     long revision = RevisionHistory.number(history, event, RevisionHistory.REVISION);
     for (Instance instance : List.copyOf(instances.values())) {
       RevisionAnomaly kind = RevisionAnomaly.LINGERING_INSTANCE;
-      String problem = null;
+      Supplier<String> problem = null;
       if (!found.containsKey(instance.name)) {
         if (instance.revision <= revision && isLeaseGuaranteed(instance, event)) {
           kind = RevisionAnomaly.LOST_LEASE;
-          problem = "did not find %s at %s, " + describeLastRenewal(instance);
+          problem = () -> "did not find %s at %s, " + describeLastRenewal(instance);
         } else if (!isLeaseGuaranteed(instance, invocation)
             && history.timeNanos(invocation) - instance.latestRenewalNanos
                 > 2 * instance.ttlNanos) {
@@ -253,12 +255,16 @@ final class InstanceChecker {
         }
       } else if (instance.leaveRevision != Write.UNKNOWN && revision >= instance.leaveRevision) {
         problem =
-            "found %s at %s, although it had deregistered at revision " + instance.leaveRevision;
+            () ->
+                "found %s at %s, although it had deregistered at revision "
+                    + instance.leaveRevision;
       } else if (mustHaveExpired(instance, invocation)) {
         problem =
-            "found %%s at %%s, although its last renewal was at %s with a time to live of %s"
-                .formatted(
-                    Times.instant(instance.latestRenewalNanos), Times.duration(instance.ttlNanos));
+            () ->
+                "found %%s at %%s, although its last renewal was at %s with a time to live of %s"
+                    .formatted(
+                        Times.instant(instance.latestRenewalNanos),
+                        Times.duration(instance.ttlNanos));
       }
       if (problem != null) {
         addViolation(kind, event, problem, instance);
@@ -270,11 +276,18 @@ final class InstanceChecker {
   /**
    * Records a violation observed by the process of {@code event}.
    *
-   * @param format a format string whose arguments are the name of {@code instance} and the time
+   * @param format supplies a format string whose arguments are the name of {@code instance} and the
+   *     time
    */
-  private void addViolation(RevisionAnomaly kind, int event, String format, Instance instance) {
-    String time = Times.instant(history.timeNanos(event));
-    String claim = "client " + history.process(event) + " " + format.formatted(instance.name, time);
+  private void addViolation(
+      RevisionAnomaly kind, int event, Supplier<String> format, Instance instance) {
+
+    Supplier<String> claim =
+        () ->
+            "client "
+                + history.process(event)
+                + " "
+                + format.get().formatted(instance.name, new FindingFactory(history).timeOf(event));
     int other = instance.leaveInvocation < 0 ? instance.lastRenewal : instance.leaveInvocation;
     About about = About.NOTHING.withValue(instance.name, Json.NULL);
     violations.add(new InvariantViolation(kind, claim, about, other, history.counterpart(event)));
@@ -300,7 +313,7 @@ final class InstanceChecker {
     return "although client %d had renewed it at %s for %s"
         .formatted(
             history.process(instance.lastRenewal),
-            Times.instant(history.timeNanos(instance.lastRenewal)),
+            new FindingFactory(history).timeOf(instance.lastRenewal),
             Times.duration(instance.ttlNanos));
   }
 }

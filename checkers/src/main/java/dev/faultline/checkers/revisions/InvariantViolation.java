@@ -1,9 +1,12 @@
 package dev.faultline.checkers.revisions;
 
 import dev.faultline.checkers.About;
+import dev.faultline.checkers.Explanations;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.FindingFactory;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A violated guarantee. It is thrown to stop checking the operation that revealed it. */
@@ -12,22 +15,22 @@ final class InvariantViolation extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final RevisionAnomaly kind;
-  private final String claim;
+
   private final About about;
   private final int[] events;
 
   /**
    * Creates a violation.
    *
-   * @param claim a one-sentence description
+   * @param claim supplies a one-sentence description; if it throws, the finding says so instead
    * @param about the relevant revisions, and the values of keys at those revisions
    * @param events one event of each operation in the evidence; negative indexes are ignored
    */
-  InvariantViolation(RevisionAnomaly kind, String claim, About about, int... events) {
-    super(claim, null, false, false);
+  InvariantViolation(RevisionAnomaly kind, Supplier<String> claim, About about, int... events) {
+    super(Explanations.sentence(claim), null, false, false);
     this.kind = kind;
     this.about = about;
-    this.claim = claim;
+
     this.events = events;
   }
 
@@ -36,7 +39,7 @@ final class InvariantViolation extends RuntimeException {
     return symptom == null
         ? this
         : new InvariantViolation(
-            kind, claim + symptom.claimSuffix(), symptom.applyTo(about), events);
+            kind, () -> getMessage() + symptom.claimSuffix(), symptom.applyTo(about), events);
   }
 
   boolean concernsProgress() {
@@ -48,7 +51,9 @@ final class InvariantViolation extends RuntimeException {
     return List.of(kind, about.which());
   }
 
-  Finding finding(FindingFactory witness) {
-    return witness.violation(kind, "", claim, events).with(about);
+  Finding finding(FindingFactory findingFactory) {
+    return findingFactory
+        .violation(kind, "", () -> Objects.requireNonNull(getMessage()), events)
+        .with(about);
   }
 }

@@ -6,6 +6,7 @@ import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.revisions.KnownChanges.Change;
 import dev.faultline.checkers.revisions.RevisionHistory.Read;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Checks multi-key reads against the state of the store at the revision that they returned. */
 record ReadChecker(KnownChanges known) {
@@ -15,8 +16,9 @@ record ReadChecker(KnownChanges known) {
     if (read.revision() < read.minRevision()) {
       throw new InvariantViolation(
           RevisionAnomaly.STALE_REVISION,
-          "client %d read at revision %d, although revision %d had been returned before the read began"
-              .formatted(read.process(), read.revision(), read.minRevision()),
+          () ->
+              "client %d read at revision %d, although revision %d had been returned before the read began"
+                  .formatted(read.process(), read.revision(), read.minRevision()),
           About.NOTHING.withRevisions(read.revision(), read.minRevision()),
           read.invocation());
     }
@@ -36,8 +38,9 @@ record ReadChecker(KnownChanges known) {
     if (writer == null) {
       throw new InvariantViolation(
           RevisionAnomaly.GARBAGE_READ,
-          "client %d read %s, but no client wrote that value"
-              .formatted(read.process(), describeEntry(key, value)),
+          () ->
+              "client %d read %s, but no client wrote that value"
+                  .formatted(read.process(), describeEntry(key, value)),
           aboutRead(read, key, value),
           read.invocation());
     }
@@ -45,7 +48,7 @@ record ReadChecker(KnownChanges known) {
     if (contradiction != null) {
       throw new InvariantViolation(
           contradiction.kind(),
-          describeRead(read, key, value) + contradiction.why(),
+          () -> describeRead(read, key, value) + contradiction.why(),
           aboutRead(read, key, value),
           writer.invocation,
           read.invocation());
@@ -69,16 +72,17 @@ record ReadChecker(KnownChanges known) {
       Json seen = read.values().get(otherKey);
       Write other = seen == null ? null : known.writer(otherKey, seen);
       if (seen != null && other != null && other != writer && other.changes.containsKey(key)) {
-        String claim =
-            "client %d read %s, which client %d wrote atomically with %s, and %s, which client %d wrote atomically with %s"
-                .formatted(
-                    read.process(),
-                    describeEntry(key, value),
-                    writer.process,
-                    otherKey,
-                    describeEntry(otherKey, seen),
-                    other.process,
-                    key);
+        Supplier<String> claim =
+            () ->
+                "client %d read %s, which client %d wrote atomically with %s, and %s, which client %d wrote atomically with %s"
+                    .formatted(
+                        read.process(),
+                        describeEntry(key, value),
+                        writer.process,
+                        otherKey,
+                        describeEntry(otherKey, seen),
+                        other.process,
+                        key);
         throw new InvariantViolation(
             RevisionAnomaly.TORN_WRITE,
             claim,
@@ -112,13 +116,14 @@ record ReadChecker(KnownChanges known) {
                 .orElse("");
     return new InvariantViolation(
         atomicityClause.isEmpty() ? RevisionAnomaly.STALE_READ : RevisionAnomaly.TORN_WRITE,
-        "%s, although client %d %s at revision %d%s"
-            .formatted(
-                describeRead(read, key, seen),
-                missed.process(),
-                change,
-                missed.revision(),
-                atomicityClause),
+        () ->
+            "%s, although client %d %s at revision %d%s"
+                .formatted(
+                    describeRead(read, key, seen),
+                    missed.process(),
+                    change,
+                    missed.revision(),
+                    atomicityClause),
         aboutRead(read, key, seen).withRevisions(read.revision(), missed.revision()),
         missed.invocation(),
         read.invocation());

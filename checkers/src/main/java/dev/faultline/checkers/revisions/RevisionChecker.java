@@ -82,10 +82,10 @@ public final class RevisionChecker implements Checker {
     List<InvariantViolation> violations = new ArrayList<>();
     String inconclusiveReason =
         checkAll(recorded, violations, startNanos + budget.time().toNanos());
-    FindingFactory witness = new FindingFactory(recording.history());
+    FindingFactory findingFactory = new FindingFactory(recording.history());
     return new CheckOutcome(
             selectReported(violations).stream()
-                .map(violation -> violation.finding(witness))
+                .map(violation -> violation.finding(findingFactory))
                 .toList(),
             "%s and %s agree on one sequence of revisions"
                 .formatted(
@@ -229,8 +229,9 @@ public final class RevisionChecker implements Checker {
     if (other != null) {
       throw new InvariantViolation(
           RevisionAnomaly.DUPLICATE_REVISION,
-          "the writes of client %d and client %d both returned revision %d"
-              .formatted(other.process, write.process, write.revision),
+          () ->
+              "the writes of client %d and client %d both returned revision %d"
+                  .formatted(other.process, write.process, write.revision),
           About.NOTHING.withRevisions(write.revision),
           other.invocation,
           write.invocation);
@@ -238,8 +239,9 @@ public final class RevisionChecker implements Checker {
     if (write.revision <= write.revisionAtInvocation) {
       throw new InvariantViolation(
           RevisionAnomaly.STALE_REVISION,
-          "client %d wrote at revision %d, although revision %d had been returned before the write began"
-              .formatted(write.process, write.revision, write.revisionAtInvocation),
+          () ->
+              "client %d wrote at revision %d, although revision %d had been returned before the write began"
+                  .formatted(write.process, write.revision, write.revisionAtInvocation),
           About.NOTHING.withRevisions(write.revision, write.revisionAtInvocation),
           write.invocation);
     }

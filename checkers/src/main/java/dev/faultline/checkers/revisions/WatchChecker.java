@@ -49,8 +49,9 @@ final class WatchChecker {
           progressBeforeStart =
               new InvariantViolation(
                   RevisionAnomaly.UNASKED_PROGRESS,
-                  "%s reported progress up to revision %d, although it started at revision %d"
-                      .formatted(watch.name(), revision, segment.start()),
+                  () ->
+                      "%s reported progress up to revision %d, although it started at revision %d"
+                          .formatted(watch.name(), revision, segment.start()),
                   About.NOTHING.withRevisions(revision, segment.start()),
                   watch.invocation());
         }
@@ -257,6 +258,19 @@ final class WatchChecker {
       Change change,
       Map<String, Json> atRevision,
       @Nullable WatchSymptom symptom) {
+    return new InvariantViolation(
+            atRevision.isEmpty() || symptom != null
+                ? RevisionAnomaly.MISSED_CHANGE
+                : RevisionAnomaly.TORN_WRITE,
+            () -> describeMissedChange(watch, key, change, atRevision),
+            About.NOTHING.withRevisions(change.revision()).withValue(key, change.value()),
+            change.invocation(),
+            watch.invocation())
+        .withSymptom(symptom);
+  }
+
+  private static String describeMissedChange(
+      Watch watch, String key, Change change, Map<String, Json> atRevision) {
     String sourceClause =
         "which client " + change.process() + (change.isWrite() ? " made" : " saw");
     boolean deliveredLater =
@@ -276,15 +290,7 @@ final class WatchChecker {
           "reported progress up to revision %d without the change to %s at revision %d, %s"
               .formatted(watch.lastRevision(), key, change.revision(), sourceClause);
     }
-    return new InvariantViolation(
-            atRevision.isEmpty() || symptom != null
-                ? RevisionAnomaly.MISSED_CHANGE
-                : RevisionAnomaly.TORN_WRITE,
-            watch.name() + " " + claim,
-            About.NOTHING.withRevisions(change.revision()).withValue(key, change.value()),
-            change.invocation(),
-            watch.invocation())
-        .withSymptom(symptom);
+    return watch.name() + " " + claim;
   }
 
   /** Checks the previous values that {@code watch} reported. */
@@ -329,8 +335,9 @@ final class WatchChecker {
     if (!reported.equals(expected) && (lastDelivered != null || !isLater)) {
       throw new InvariantViolation(
           RevisionAnomaly.WRONG_PREVIOUS_VALUE,
-          "%s reported that %s was %s before revision %d, but it was %s"
-              .formatted(watch.name(), key, text(reported), batch.revision(), text(expected)),
+          () ->
+              "%s reported that %s was %s before revision %d, but it was %s"
+                  .formatted(watch.name(), key, text(reported), batch.revision(), text(expected)),
           About.NOTHING.withRevisions(batch.revision()).withValue(key, reported),
           last == null ? -1 : last.invocation(),
           watch.invocation());
@@ -354,8 +361,9 @@ final class WatchChecker {
       int other) {
     return new InvariantViolation(
         contradiction.kind(),
-        "%s delivered %s at revision %d%s"
-            .formatted(watch.name(), text(changes), revision, contradiction.why()),
+        () ->
+            "%s delivered %s at revision %d%s"
+                .formatted(watch.name(), text(changes), revision, contradiction.why()),
         About.NOTHING.withRevisions(revision).withValues(changes),
         other,
         watch.invocation());

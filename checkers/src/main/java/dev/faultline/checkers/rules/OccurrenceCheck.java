@@ -34,7 +34,7 @@ final class OccurrenceCheck {
   private record Offender(RuleAnomaly kind, String value, int invocation, int count) {}
 
   private final History history;
-  private final FindingFactory witness;
+  private final FindingFactory findingFactory;
   private final Occurrences condition;
 
   /** The invocation of each value's operation, in the order of the history. */
@@ -47,7 +47,7 @@ final class OccurrenceCheck {
    */
   OccurrenceCheck(History history, Occurrences condition) {
     this.history = history;
-    this.witness = new FindingFactory(history);
+    this.findingFactory = new FindingFactory(history);
     this.condition = condition;
     for (int event = 0; event < history.size(); event++) {
       if (history.type(event) == EventType.INVOKE
@@ -89,7 +89,7 @@ final class OccurrenceCheck {
   private List<Offender> offenders(int queryCompletion) {
     if (!(history.value(queryCompletion) instanceof Json.Array(List<Json> list))) {
       throw new IllegalArgumentException(
-          "the result at " + witness.timeOf(queryCompletion) + " is not a list");
+          "the result at " + findingFactory.timeOf(queryCompletion) + " is not a list");
     }
     Map<String, Integer> counts = new HashMap<>();
     list.forEach(element -> counts.merge(Condition.formatResult(element), 1, Integer::sum));
@@ -131,9 +131,9 @@ final class OccurrenceCheck {
     int completion = history.counterpart(invocation);
     String outcomeText =
         switch (outcome(invocation)) {
-          case OK -> "was acknowledged at " + witness.timeOf(completion);
-          case FAIL -> "was refused at " + witness.timeOf(completion);
-          case INFO, INVOKE -> "was sent once at " + witness.timeOf(invocation);
+          case OK -> "was acknowledged at " + findingFactory.timeOf(completion);
+          case FAIL -> "was refused at " + findingFactory.timeOf(completion);
+          case INFO, INVOKE -> "was sent once at " + findingFactory.timeOf(invocation);
         };
     String resultText =
         switch (first.count()) {
@@ -151,9 +151,9 @@ final class OccurrenceCheck {
                 outcomeText,
                 RulesChecker.request(history, queryCompletion),
                 resultText,
-                witness.timeOf(queryCompletion),
+                findingFactory.timeOf(queryCompletion),
                 rule);
-    return witness
+    return findingFactory
         .finding(first.kind(), rule, first.kind().headline(sentence), invocation, queryCompletion)
         .withLines(describeOthers(offenders.subList(1, offenders.size())))
         .with(

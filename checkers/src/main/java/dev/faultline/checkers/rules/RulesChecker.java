@@ -177,7 +177,7 @@ public final class RulesChecker implements Checker {
   }
 
   private static final class Evaluation {
-    private final FindingFactory witness;
+    private final FindingFactory findingFactory;
     private final History history;
 
     /** The number of successful queries of each rule. */
@@ -196,7 +196,7 @@ public final class RulesChecker implements Checker {
 
     Evaluation(History history) {
       this.history = history;
-      this.witness = new FindingFactory(history);
+      this.findingFactory = new FindingFactory(history);
       for (int event = 0; event < history.size(); event++) {
         if (history.process(event) != Event.NEMESIS) {
           observe(event);
@@ -208,7 +208,7 @@ public final class RulesChecker implements Checker {
       if (!history.f(event).equals(EXPECT)) {
         return;
       }
-      String rule = witness.key(event);
+      String rule = findingFactory.key(event);
       successfulQueries.merge(rule, history.type(event) == EventType.OK ? 1L : 0L, Long::sum);
       OperationError error = history.error(event);
       if (error != null) {
@@ -254,10 +254,10 @@ public final class RulesChecker implements Checker {
               .formatted(
                   describe(history, completion),
                   rule,
-                  witness.client(completion),
-                  witness.timeOf(completion));
+                  findingFactory.client(completion),
+                  findingFactory.timeOf(completion));
       ViolationWindow window = new ViolationWindow(history, completion);
-      return witness
+      return findingFactory
           .finding(
               RuleAnomaly.WRONG_ANSWER,
               rule,

@@ -52,7 +52,7 @@ final class ViolationWindow {
   }
 
   private int findLastPassingQuery() {
-    FindingFactory witness = new FindingFactory(history);
+    FindingFactory findingFactory = new FindingFactory(history);
     int queryInvocation = history.counterpart(violation);
     for (int event = queryInvocation - 1; event >= 0; event--) {
       int end = history.counterpart(event);
@@ -61,7 +61,7 @@ final class ViolationWindow {
           && end >= 0
           && end < queryInvocation
           && history.type(end) == EventType.OK
-          && witness.key(event).equals(witness.key(violation))) {
+          && findingFactory.key(event).equals(findingFactory.key(violation))) {
         return event;
       }
     }
@@ -83,16 +83,16 @@ final class ViolationWindow {
 
   /** Describes the period and its operations. */
   List<String> lines() {
-    FindingFactory witness = new FindingFactory(history);
+    FindingFactory findingFactory = new FindingFactory(history);
     List<String> lines = new ArrayList<>();
     lines.add(
         lastPassingQuery < 0
             ? "The rule first failed at %s; no earlier query had shown it to hold."
-                .formatted(witness.timeOf(violation))
+                .formatted(findingFactory.timeOf(violation))
             : "The rule last held at %s and first failed at %s."
                 .formatted(
-                    witness.timeOf(history.counterpart(lastPassingQuery)),
-                    witness.timeOf(violation)));
+                    findingFactory.timeOf(history.counterpart(lastPassingQuery)),
+                    findingFactory.timeOf(violation)));
     String period = lastPassingQuery < 0 ? "until then" : "in between";
     lines.add(
         open.isEmpty()

@@ -1,5 +1,6 @@
 package dev.faultline.checkers.transactions;
 
+import dev.faultline.checkers.Explanations;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,7 +51,7 @@ final class AnomalyCollector {
               commonName,
               name,
               List.of(transactions),
-              Explanations.explainOrFallback(() -> text.apply(name), failure -> failure)));
+              Explanations.sentence(() -> text.apply(name))));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Explanations;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Verdict;
@@ -142,10 +143,7 @@ final class TransactionReport {
       List<Integer> members,
       List<String> proof,
       @Nullable Integer culprit) {
-    List<String> lines =
-        new ArrayList<>(
-            Explanations.<List<String>>explainOrFallback(
-                () -> formatter.legend(members), List::of));
+    List<String> lines = new ArrayList<>(Explanations.lines(() -> formatter.legend(members)));
     lines.addAll(proof);
     lines.addAll(guaranteeNote());
     if (analysis.isOneOfSeveralMatchings()) {

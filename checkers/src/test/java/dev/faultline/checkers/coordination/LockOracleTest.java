@@ -3,6 +3,7 @@ package dev.faultline.checkers.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Verdict;
 import java.util.ArrayList;
@@ -68,8 +69,9 @@ class LockOracleTest {
       List<Drawn> holds =
           IntStream.range(0, 2 + random.nextInt(3)).mapToObj(p -> Drawn.of(p, random)).toList();
       boolean possible = canBeApart(holds, new int[holds.size()], 0);
-      Verdict verdict =
-          new LockChecker().check(history(holds).history(), Budget.standard()).verdict();
+      CheckResult result = new LockChecker().check(history(holds).history(), Budget.standard());
+      assertThat(result.findings().toString()).doesNotContain("bug in Faultline");
+      Verdict verdict = result.verdict();
       if (holds.stream().allMatch(hold -> !hold.leased() && hold.writes().isEmpty())) {
         assertThat(verdict).as("%s", holds).isInstanceOf(Verdict.Unknown.class);
       } else {

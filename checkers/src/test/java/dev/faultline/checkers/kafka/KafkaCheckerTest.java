@@ -46,6 +46,7 @@ class KafkaCheckerTest {
       if (logs.made) {
         made++;
         CheckResult result = check(logs.script);
+        assertThat(result.findings().toString()).doesNotContain("bug in Faultline");
         assertThat(result.verdict()).as(result::summary).isEqualTo(Verdict.invalid());
         assertThat(result.details().members().get("anomalies"))
             .isInstanceOfSatisfying(

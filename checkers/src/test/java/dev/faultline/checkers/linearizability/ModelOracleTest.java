@@ -81,7 +81,7 @@ class ModelOracleTest {
           new LinearizabilityChecker(model).check(new Recording(history, null), Budget.standard());
       if (!Permutations.anyFits(model, operations)) {
         assertThat(result.verdict()).as(text).isEqualTo(Verdict.invalid());
-        assertThat(result.summary()).as(text).doesNotContain("explanation failed");
+        assertThat(result.summary()).as(text).doesNotContain("bug in Faultline");
         assertThat(result.violations().getFirst().events())
             .isNotEmpty()
             .allMatch(event -> event < history.size());

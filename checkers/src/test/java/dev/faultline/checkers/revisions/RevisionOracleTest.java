@@ -73,6 +73,7 @@ class RevisionOracleTest {
     History history = store.history(3);
     CheckResult result =
         RevisionChecker.assumingDeletedKeysExist().check(history, Budget.standard());
+    assertThat(result.findings().toString()).doesNotContain("bug in Faultline");
     boolean explained = EveryOrder.explains(store);
     boolean refuted = result.verdict().word().equals("INVALID");
     if (explained || complete || tellsAll(store)) {

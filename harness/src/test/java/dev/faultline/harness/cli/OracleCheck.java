@@ -66,7 +66,7 @@ final class OracleCheck {
     assertThat(ran.out())
         .as(text)
         .startsWith(isValid ? "VALID" : "INVALID")
-        .doesNotContain("explanation failed");
+        .doesNotContain("bug in Faultline");
     if (isValid) {
       valid++;
     } else {

@@ -1,6 +1,7 @@
 package dev.faultline.checkers.linearizability.evidence;
 
 import dev.faultline.checkers.About;
+import dev.faultline.checkers.Explanations;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.history.History;
@@ -71,20 +72,18 @@ public final class KeyEvidence {
             limits.clock().getAsLong() + SHRINK_TIME.toNanos(),
             limits.deadlineNanos() + GRACE.toNanos());
     Limits keyLimits = new Limits(deadlineNanos, limits.memoryBytes(), limits.clock());
-    try {
-      return explain(operations, completion, keyLimits, onShrunk);
-    } catch (RuntimeException | AssertionError | StackOverflowError e) {
-      return fallbackFinding(completion, e);
-    }
+    return Explanations.explainOrFallback(
+        () -> explain(operations, completion, keyLimits, onShrunk),
+        failure -> fallbackFinding(completion, failure));
   }
 
   /** Returns a finding that needs neither the model nor the operation's values. */
-  private Finding fallbackFinding(int completion, Throwable failure) {
+  private Finding fallbackFinding(int completion, String failure) {
     History history = key.history();
     FindingFactory findingFactory = new FindingFactory(history);
     int invocation = history.counterpart(completion);
     String sentence =
-        "the %s of %s at %s is impossible; the explanation failed with %s"
+        "the %s of %s at %s is impossible; %s"
             .formatted(
                 history.f(invocation),
                 findingFactory.client(invocation),
