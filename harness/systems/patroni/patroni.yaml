@@ -72,6 +72,9 @@ jdbc:
   read: select (select v from kv where k = :key), pg_logical_emit_message(true, 'read', '')
   write: insert into kv values (:key, :value) on conflict (k) do update set v = excluded.v
   append: insert into kv values (:key, :value) on conflict (k) do update set v = kv.v || ' ' || excluded.v
+  # The subqueries write that record once, even if no row matches.
+  delete: delete from kv where k = :key and (select pg_logical_emit_message(true, 'read', '')) is not null
+  scan: select k, v from kv where k >= :from and k < :to and (select pg_logical_emit_message(true, 'read', '')) is not null
 
 variants:  # hunts choose one value of each
   standbys: [1, 1, 2]
