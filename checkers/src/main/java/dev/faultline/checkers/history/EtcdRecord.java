@@ -35,6 +35,11 @@ public final class EtcdRecord {
                   + " OperationsOnFailure Put Delete Key Value Hash LeaseID Failure Results KVs Count"
                   + " Deleted ModRevision Version Error ClientError MemberID")
               .split(" "));
+
+  /** A request has one of these members. The others are null or omitted. */
+  private static final List<String> REQUEST_MEMBERS =
+      List.of("Range", "Txn", "LeaseGrant", "LeaseRevoke", "Defragment", "Compact");
+
   private static final Json TRUE = Json.of(true);
   private static final List<Json> ZERO_VALUES =
       List.of(
@@ -59,8 +64,7 @@ public final class EtcdRecord {
   static boolean isRequest(Json input) {
     return input instanceof Json.Obj(Map<String, Json> members)
         && members.get("Type") instanceof Json.Text
-        && members.containsKey("Range")
-        && members.containsKey("Txn");
+        && REQUEST_MEMBERS.stream().anyMatch(members::containsKey);
   }
 
   /** Converts one operation, or returns null if the model has no use for it. */
@@ -173,10 +177,20 @@ public final class EtcdRecord {
                 "delete",
                 member(required(operation, "Delete"), "Key"),
                 Json.NULL,
-                member(result, "Deleted"));
+                deletedCount(result));
         default -> ambiguities.addUnchecked("an etcd operation of type " + text(operation, "Type"));
       }
     }
+  }
+
+  /**
+   * Returns the number of deleted keys, which a result may omit if it is 0, or JSON null without a
+   * result.
+   */
+  private static Json deletedCount(Json result) {
+    return result instanceof Json.Obj(Map<String, Json> members)
+        ? members.getOrDefault("Deleted", Json.of(0))
+        : Json.NULL;
   }
 
   /** Adds a read, as a {@code get} if that expresses all of the request and the response. */
