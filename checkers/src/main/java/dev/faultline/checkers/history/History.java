@@ -68,6 +68,14 @@ public interface History {
     return true;
   }
 
+  /**
+   * Returns the text with which findings show a register that has no value, such as {@code 0} in
+   * Plume's format.
+   */
+  default String absentValueText() {
+    return "nil";
+  }
+
   /** Returns an ambiguity in the input that may affect the verdict. Usually empty. */
   default Optional<Doubt> doubt() {
     return Optional.empty();

@@ -44,6 +44,7 @@ public final class HistoryBuilder {
   private final InvocationMatcher pairing;
   private final boolean allowsUnorderedTimes;
   private boolean realTimeOrder = true;
+  private boolean zeroIsAbsent;
   private int size;
 
   /** Creates an empty builder. */
@@ -67,6 +68,12 @@ public final class HistoryBuilder {
   /** Declares that the order of events is meaningful only within each process. */
   public HistoryBuilder withoutRealTimeOrder() {
     realTimeOrder = false;
+    return this;
+  }
+
+  /** Declares that the file writes 0 for a register that has no value. */
+  HistoryBuilder withZeroAsAbsent() {
+    zeroIsAbsent = true;
     return this;
   }
 
@@ -298,6 +305,11 @@ public final class HistoryBuilder {
     @Override
     public boolean hasRealTimeOrder() {
       return realTimeOrder;
+    }
+
+    @Override
+    public String absentValueText() {
+      return zeroIsAbsent ? "0" : History.super.absentValueText();
     }
 
     @Override

@@ -145,6 +145,7 @@ final class PlumeHistory {
     }
     return builder
         .withoutRealTimeOrder()
+        .withZeroAsAbsent()
         .build(truncated, null, processNames, ambiguities.strongest().orElse(null));
   }
 

@@ -66,6 +66,8 @@ final class TransactionReader implements HistoryReader.EventVisitor {
       reader.event(event, history.event(event), null);
     }
     reader.transactions.hasOnlySessionOrder = !history.hasRealTimeOrder();
+    reader.transactions.hasUncertainOrder = history.otherOrder().isPresent();
+    reader.transactions.versions.absentText = history.absentValueText();
     if (history.isCutOff()) {
       reader.onTruncated();
     }

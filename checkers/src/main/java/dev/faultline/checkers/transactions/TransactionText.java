@@ -26,12 +26,14 @@ record TransactionText(Transactions transactions) {
 
   String clientAndTimes(int member) {
     Transaction t = transactions.get(member);
-    return "client %s, #%s, %s%s"
-        .formatted(
-            t.process(),
-            t.invocation(),
-            Times.instant(t.invocationNanos()),
-            t.hasCompleted() ? " – " + Times.instant(t.completionNanos()) : "");
+    String client = "client " + t.process() + ", #" + t.invocation();
+    if (!transactions.hasTimes()) {
+      return client;
+    }
+    return client
+        + ", "
+        + Times.instant(t.invocationNanos())
+        + (t.hasCompleted() ? " – " + Times.instant(t.completionNanos()) : "");
   }
 
   private String outcomeLabel(int member) {

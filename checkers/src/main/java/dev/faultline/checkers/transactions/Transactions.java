@@ -87,6 +87,11 @@ final class Transactions {
   /** Whether the order of events is meaningful only within each process. */
   boolean hasOnlySessionOrder;
 
+  /** Whether the events may have had another order, as when the file lacks invocations. */
+  boolean hasUncertainOrder;
+
+  private boolean hasTimes;
+
   Transactions(Workload workload) {
     this.workload = workload;
   }
@@ -96,6 +101,7 @@ final class Transactions {
   /** Adds a transaction. The micro-operations added next belong to it. */
   void begin(Transaction transaction) {
     all.add(transaction);
+    hasTimes |= transaction.completionNanos() > 0;
     firstOperations.add(keys.size());
   }
 
@@ -319,6 +325,10 @@ final class Transactions {
 
   long revision(int operation) {
     return operation < revisions.length ? revisions[operation] : 0;
+  }
+
+  boolean hasTimes() {
+    return hasTimes;
   }
 
   boolean hasRevisions() {

@@ -66,6 +66,9 @@ final class VersionTable {
 
   private boolean resolvesRetries = true;
 
+  /** How the value of a key that does not exist is displayed. */
+  String absentText = "nil";
+
   int keyCount() {
     return names.size();
   }
@@ -264,9 +267,11 @@ final class VersionTable {
     return codes[version];
   }
 
-  /** Formats the value of {@code version} for display. A key that does not exist is {@code nil}. */
+  /** Formats the value of {@code version} for display. */
   String text(int version) {
-    return codes[version] == ABSENT ? "nil" : JsonWriter.toString(values.decode(codes[version]));
+    return codes[version] == ABSENT
+        ? absentText
+        : JsonWriter.toString(values.decode(codes[version]));
   }
 
   long sizeBytes() {

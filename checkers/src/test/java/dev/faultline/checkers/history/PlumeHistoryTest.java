@@ -52,6 +52,17 @@ class PlumeHistoryTest {
   }
 
   @Test
+  void evidenceShowsZeroAndNoTimes() throws IOException {
+    CheckResult result =
+        new TransactionChecker(Workload.WR, TransactionOptions.of(ConsistencyModel.CAUSAL))
+            .check(file("w(1,1,0,0) r(1,0,0,1)").read(), Budget.standard());
+
+    assertThat(String.join("\n", result.violations().getFirst().lines()))
+        .contains("client 0, #2: [r 1 0] ok")
+        .doesNotContain("nil", "0.000 s");
+  }
+
+  @Test
   void realTimeModelsAreUndecided() throws IOException {
     CheckResult result =
         new TransactionChecker(

@@ -23,8 +23,7 @@ class DiagramRowTest {
   void everyMicroOperationHasABoxBesideTheOneBefore() {
     ParsedSvg drawing = draw(row("append x 1; r y []; append z 2", Set.of(1)));
     assertThat(drawing.words())
-        .containsExactly(
-            "T3", "client 7, #2, 0.000 s – 0.000 s", "[append x 1]", "[r y []]", "[append z 2]");
+        .containsExactly("T3", "client 7, #2", "[append x 1]", "[r y []]", "[append z 2]");
     assertThat(drawing.frames()).hasSize(1);
     ParsedSvg.Box frame = drawing.frames().getFirst();
     assertThat(frame.left()).isEqualTo(LEFT + 28, ROUNDING);
@@ -51,7 +50,7 @@ class DiagramRowTest {
     ParsedSvg drawing = draw(row);
     ParsedSvg.Box frame = drawing.frames().getFirst();
     ParsedSvg.Text name = drawing.text("T3");
-    ParsedSvg.Text circumstances = drawing.text("client 7, #2, 0.000 s – 0.000 s");
+    ParsedSvg.Text circumstances = drawing.text("client 7, #2");
     assertThat(name.left()).isEqualTo(LEFT, ROUNDING);
     assertThat(name.right()).isLessThan(frame.left());
     assertThat(circumstances.left()).isEqualTo(frame.right() + 8, ROUNDING);

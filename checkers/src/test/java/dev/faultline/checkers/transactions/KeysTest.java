@@ -36,7 +36,7 @@ class KeysTest {
         .as("in text, JSON and pictures alike")
         .contains(
             "missed T2's append of 1 to \"1\"",
-            "T2 = client 0, #0, 0.000 s – 0.000 s: [append \"1\" 1] ok",
+            "T2 = client 0, #0: [append \"1\" 1] ok",
             ">[append \"1\" 1]</text>")
         .doesNotContain("appended 1 to 1");
   }

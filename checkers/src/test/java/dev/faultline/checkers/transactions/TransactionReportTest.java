@@ -103,8 +103,7 @@ class TransactionReportTest {
     Sentences.check(Anomaly.INTERNAL, finding);
     assertThat(finding.key()).isEqualTo("x");
     assertThat(finding.events()).containsExactly(0, 1);
-    assertThat(finding.lines())
-        .containsExactly("T1 = client 0, #0, 0.000 s – 0.000 s: [append x 1] [r x []] ok");
+    assertThat(finding.lines()).containsExactly("T1 = client 0, #0: [append x 1] [r x []] ok");
     Map<String, Json> internal =
         ((Json.Obj) member(members(result, "anomalies"), "internal")).members();
     assertThat(onlyExample(internal).keySet()).containsExactly("events", "claim", "lines");

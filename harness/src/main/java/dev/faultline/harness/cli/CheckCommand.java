@@ -206,7 +206,7 @@ final class CheckCommand extends FaultlineCommand {
     } else if (!model.equals(AUTOMATIC)) {
       inapplicable = "--model";
     } else if (!keys.isEmpty()) {
-      inapplicable = "--keys";
+      throw HistoryCheck.keysOfTransactionsError();
     }
     if (inapplicable != null) {
       throw new UserError(

@@ -19,6 +19,7 @@ import dev.faultline.checkers.linearizability.LargeHistory;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.recognition.Candidate;
+import dev.faultline.checkers.recognition.Recogniser;
 import dev.faultline.checkers.recognition.Recognition;
 import dev.faultline.checkers.revisions.EtcdReportWatchChecker;
 import dev.faultline.checkers.transactions.TransactionChecker;
@@ -179,6 +180,9 @@ record HistoryCheck(
       throws IOException {
     long startNanos = System.nanoTime();
     History history = read(source, budget);
+    if (!keys.isEmpty()) {
+      rejectKeysOfTransactions(Recogniser.recognise(history));
+    }
     Set<String> unknown = new TreeSet<>(keys);
     Set<String> known = new HashSet<>();
     for (int i = 0; i < history.size() && !unknown.isEmpty(); i++) {
@@ -218,6 +222,20 @@ record HistoryCheck(
     return TransactionCheckOptions.readDeclared(() -> declared.recognise(history));
   }
 
+  /** Returns the error for {@code --keys} on a history of transactions. */
+  static UserError keysOfTransactionsError() {
+    return new UserError(
+        "--keys",
+        "cannot be used when checking transactions, because their anomalies span several keys; omit it to check the whole history");
+  }
+
+  private void rejectKeysOfTransactions(Recognition recognition) {
+    if (requestedChecker == null
+        && recognition.candidates().stream().anyMatch(Candidate.Transactional.class::isInstance)) {
+      throw keysOfTransactionsError();
+    }
+  }
+
   private static void rejectUnknownKeys(Path file, Set<String> unknown, Set<String> known) {
     for (String key : unknown) {
       String hint = NearestName.hint(key, known);
@@ -254,8 +272,11 @@ record HistoryCheck(
       throws IOException {
     long startNanos = System.nanoTime();
     LargeHistory parts = LargeHistory.scan(source.file(), keys, budget);
-    rejectUnknownKeys(source.name(), parts.absentKeys(), parts.knownKeys());
     Recognition recognition = parts.recognition();
+    if (!keys.isEmpty()) {
+      rejectKeysOfTransactions(recognition);
+    }
+    rejectUnknownKeys(source.name(), parts.absentKeys(), parts.knownKeys());
     if (requestedChecker == null
         && recognition.candidates().stream().findFirst().orElse(null)
             instanceof Candidate.WithChecker) {

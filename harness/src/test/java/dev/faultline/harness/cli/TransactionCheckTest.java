@@ -186,6 +186,7 @@ class TransactionCheckTest {
         "--workload=append --wfr-keys|--workload wr",
         "--workload=append --model=register|--consistency-model",
         "--workload=append --keys=x|cannot be used when checking transactions",
+        "--keys=x|cannot be used when checking transactions",
         "--checker=transactions|--workload",
       })
   void wrongOptionsAreAnsweredWithTheRemedy(String options, String remedy) throws IOException {
