@@ -4,6 +4,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.transactions.InitialState.Source;
 import dev.faultline.checkers.transactions.graph.IntList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,6 +22,9 @@ import java.util.stream.IntStream;
  * value must not have been written to another key, and it must have been read before a write to its
  * register completed, or the history must append to one such list. That is a guess, so {@link
  * TransactionChecker} does not let INVALID rest on it.
+ *
+ * <p>A value that was read before any client sent it also suggests preloaded data, although a
+ * transaction writes it later. It is accepted only if the user has declared such data.
  */
 final class InitialStateResolver {
   /** How strongly a history suggests that the database held undeclared data. */
@@ -61,11 +65,10 @@ final class InitialStateResolver {
     foundEmpty.andNot(deleted);
     if (initial.source != Source.DECLARED) {
       infer(foundEmpty);
-    }
-    if (initial.source == Source.INFERRED
-        && transactions.workload == Workload.WR
-        && !transactions.hasOnlySessionOrder) {
-      declareEarlyReads(foundEmpty);
+      if (!transactions.hasOnlySessionOrder
+          && (initial.source != Source.GUESSED || !transactions.hasUncertainOrder)) {
+        earlyVersions(foundEmpty).forEach(this::recordEarlyVersion);
+      }
     }
     if (transactions.workload == Workload.APPEND) {
       declareLists();
@@ -105,28 +108,59 @@ final class InitialStateResolver {
   }
 
   /**
-   * A value that was read before any write to its key began is initial, even if it is written
-   * later.
+   * Returns, by key, a written version that may be initial because it was read before any write of
+   * it began.
    */
-  private void declareEarlyReads(BitSet foundEmpty) {
-    Map<Integer, Integer> firstWrite = new HashMap<>();
+  private Map<Integer, Integer> earlyVersions(BitSet foundEmpty) {
+    int[] firstWrite = new int[versions.count()];
+    Arrays.setAll(firstWrite, versions::writeOf);
     for (int op = 0; op < transactions.operationCount(); op++) {
       if (transactions.isWrite(op)) {
-        firstWrite.merge(
-            transactions.key(op),
-            transactions.get(transactions.transactionOf(op)).invocation(),
-            Math::min);
+        int version = transactions.value(op);
+        if (owner(op).invocation() < owner(firstWrite[version]).invocation()) {
+          firstWrite[version] = op;
+        }
       }
     }
+    Map<Integer, Integer> early = new LinkedHashMap<>();
     transactions.forEachRead(read -> {
-      int key = transactions.key(read);
-      if (transactions.length(read) > 0
-          && !foundEmpty.get(key)
-          && transactions.get(transactions.transactionOf(read)).completion()
-              < firstWrite.getOrDefault(key, 0)) {
-        declared.putIfAbsent(key, versions.values.decode(versions.code(transactions.value(read))));
+      if (transactions.length(read) > 0 && !foundEmpty.get(transactions.key(read))) {
+        int version = transactions.versionRead(read, 0);
+        if (!versions.isGarbage(version) && precedes(read, firstWrite[version])) {
+          early.putIfAbsent(transactions.key(read), version);
+        }
       }
     });
+    if (transactions.workload == Workload.APPEND) {
+      // A preloaded element that is appended again occurs twice. Otherwise elements are taken to be
+      // unique.
+      early.values().removeIf(version -> !occursTwice(version));
+    }
+    return early;
+  }
+
+  private boolean occursTwice(int element) {
+    IntList trunk = transactions.lists.get(transactions.lists.trunk(versions.keyOf(element)));
+    return IntStream.of(trunk.toArray()).filter(each -> each == element).count() > 1;
+  }
+
+  private boolean precedes(int read, int write) {
+    return transactions.transactionOf(read) == transactions.transactionOf(write)
+        ? read < write
+        : owner(read).completion() < owner(write).invocation();
+  }
+
+  private Transaction owner(int operation) {
+    return transactions.get(transactions.transactionOf(operation));
+  }
+
+  private void recordEarlyVersion(int key, int version) {
+    transactions.preloadEvidence = Evidence.STRONG;
+    if (transactions.workload == Workload.WR && initial.source == Source.INFERRED) {
+      declared.putIfAbsent(key, versions.values.decode(versions.code(version)));
+    } else if (transactions.workload == Workload.APPEND && initial.source == Source.UNCONSTRAINED) {
+      transactions.ignoredKeys.set(key); // Its elements no longer identify their appends.
+    }
   }
 
   private boolean isUnwritten(int version) {
@@ -165,7 +199,7 @@ final class InitialStateResolver {
     Map<Integer, Integer> firstWritten = new HashMap<>();
     for (int op = 0; op < transactions.operationCount(); op++) {
       if (transactions.isWrite(op)) {
-        Transaction writer = transactions.get(transactions.transactionOf(op));
+        Transaction writer = owner(op);
         written.add(versions.code(transactions.value(op)));
         firstWritten.merge(
             transactions.key(op),
@@ -176,7 +210,7 @@ final class InitialStateResolver {
     Set<Integer> plausible = new HashSet<>();
     if (transactions.workload == Workload.WR) {
       transactions.forEachRead(read -> {
-        int invokedAt = transactions.get(transactions.transactionOf(read)).invocation();
+        int invokedAt = owner(read).invocation();
         if (unwritten.contains(transactions.value(read))
             && invokedAt < firstWritten.getOrDefault(transactions.key(read), Transaction.NEVER)) {
           plausible.add(transactions.value(read));

@@ -87,7 +87,7 @@ public final class TransactionChecker implements Checker {
 
   /**
    * Returns a checker for a database that began in {@code state}. By default the database is empty,
-   * unless reads return values that no transaction wrote. A verdict that then depends on the
+   * unless reads return values that no transaction had written. A verdict that then depends on the
    * initial state is UNKNOWN.
    */
   public TransactionChecker withInitialState(InitialState state) {

@@ -54,7 +54,7 @@ class PredicateOracleTest {
       List<ConsistencyModel> models = rows.lists ? STRONG : MODELS;
       for (int i = 0; i < MODELS_PER_HISTORY; i++) {
         ConsistencyModel model = models.get((seed + 5 * i) % models.size());
-        CheckResult result = check(history, model, InitialState.UNDECLARED);
+        CheckResult result = check(history, model, InitialState.EMPTY);
         String context =
             "seed " + seed + ", " + model.word() + ": " + result.summary() + "\n" + text;
         counts.merge(result.verdict().word(), 1, Integer::sum);

@@ -43,7 +43,8 @@ final class TransactionScript {
     for (String line : lines) {
       script.line(line);
     }
-    TransactionChecker checker = new TransactionChecker(workload, options);
+    TransactionChecker checker =
+        new TransactionChecker(workload, options).withInitialState(InitialState.EMPTY);
     try {
       Path file = Files.createTempFile("script", ".ndjson");
       try {

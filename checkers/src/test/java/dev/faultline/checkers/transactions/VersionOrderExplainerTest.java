@@ -96,7 +96,9 @@ class VersionOrderExplainerTest {
                 + event(5, 1, "invoke", "[\"w\",\"x\",2],[\"w\",\"y\",1]")
                 + event(6, 1, "ok", "[\"w\",\"x\",2],[\"w\",\"y\",1]"));
     CheckResult result =
-        new TransactionChecker(Workload.WR, LINEARIZABLE).check(file, Budget.standard());
+        new TransactionChecker(Workload.WR, LINEARIZABLE)
+            .withInitialState(InitialState.EMPTY)
+            .check(file, Budget.standard());
     assertShown(result, "G1c", "(linearizable keys: T2 completed 3 ms before T1 began)");
   }
 

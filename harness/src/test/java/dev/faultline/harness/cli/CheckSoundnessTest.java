@@ -106,6 +106,38 @@ class CheckSoundnessTest {
     assertThat(run("check", "--model", model, file).out()).startsWith("INVALID");
   }
 
+  @ParameterizedTest
+  @CsvSource({"`Deleted`:1, VALID", "'', INVALID"})
+  void omittedMembersOfEtcdRecordsHaveTheirZeroValues(String deleted, String verdict)
+      throws IOException {
+    String records =
+"""
+{`Input`:{`Type`:`leaseGrant`,`LeaseGrant`:{`LeaseID`:1}},`Call`:1,`Output`:{`LeaseGrant`:{},`Revision`:1},`Return`:2}
+{`Input`:{`Type`:`txn`,`Txn`:{`OperationsOnSuccess`:[{`Type`:`put-operation`,`Put`:{`Key`:`a`}}]}},`Call`:3,`Output`:{`Txn`:{`Results`:[{}]},`Revision`:2},`Return`:4}
+{`Input`:{`Type`:`txn`,`Txn`:{`OperationsOnSuccess`:[{`Type`:`delete-operation`,`Delete`:{`Key`:`a`}}]}},`Call`:5,`Output`:{`Txn`:{`Results`:[{%s}]},`Revision`:3},`Return`:6}
+{`Input`:{`Type`:`range`,`Range`:{`Start`:`a`}},`Call`:7,`Output`:{`Range`:{},`Revision`:3},`Return`:8}
+"""
+            .formatted(deleted);
+
+    assertThat(run("check", file("h", records)).out()).startsWith(verdict);
+  }
+
+  @Test
+  void aRestoredInitialValueIsInvalidOnlyInAnEmptyDatabase() throws IOException {
+    String completions =
+"""
+{:process 0 :type :ok :f :txn :value [[:r :x 100] [:w :x 50]]}
+{:process 0 :type :ok :f :txn :value [[:r :x 50] [:w :x 100]]}
+""";
+    String file = file("h", completions.replaceAll("(.*):ok(.*)", "$1:invoke$2\n$0"));
+
+    assertThat(run("check", file).out()).startsWith("UNKNOWN").contains("--initial-state");
+    assertThat(run("check", "--initial-state", "any", file).out()).startsWith("VALID");
+    assertThat(run("check", "--initial-state", "empty", file).out()).startsWith("INVALID");
+    // Without invocations, the read is not known to precede the write. This is Elle's G1c.
+    assertThat(run("check", file("completions", completions)).out()).startsWith("INVALID");
+  }
+
   @Test
   void aRecordThatIsCutOffMayBeTheMissingWrite() throws IOException {
     assertThat(
