@@ -17,6 +17,7 @@ import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.simulation.sites.SourceLines;
 import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.harness.story.Story;
+import dev.faultline.harness.system.StoryStep;
 import dev.faultline.harness.vary.ExperimentRunner;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.OperationText;
@@ -130,7 +131,11 @@ public final class Explainer {
 
     List<Explanation.BranchPoint> points =
         experiments.map(Experiments::branchPoints).orElse(List.of());
-    NodeEventCollector nodes = replay.map(Replay::nodes).orElseGet(NodeEventCollector::new);
+    List<StoryStep> story =
+        replay
+            .map(Replay::story)
+            .orElseGet(
+                () -> Story.of(report.history(), report.results(), new NodeEventCollector()));
     Explanation explanation =
         new Explanation(
             Explanation.VERSION,
@@ -142,9 +147,7 @@ public final class Explainer {
             violation.finding().claim(),
             violation.nanos(),
             notes,
-            Story.of(report.history(), report.results(), nodes).stream()
-                .map(step -> new Explanation.Step(step.nanos(), step.text()))
-                .toList(),
+            story.stream().map(step -> new Explanation.Step(step.nanos(), step.text())).toList(),
             operations(violation, trace),
             experiments.map(Experiments::causes).orElse(List.of()),
             points,
@@ -209,9 +212,7 @@ public final class Explainer {
     Optional<Replay> replay;
     try {
       replay =
-          stopSignal.isDone()
-              ? Optional.empty()
-              : Replay.of(finding.candidate(), violation, logs, stopSignal);
+          stopSignal.isDone() ? Optional.empty() : Replay.of(finding, violation, logs, stopSignal);
     } catch (EnvironmentException e) {
       notes.add("The replay failed, %s The reason: %s".formatted(missing, e.getMessage()));
       return Optional.empty();

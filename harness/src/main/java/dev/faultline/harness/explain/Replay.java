@@ -10,9 +10,12 @@ import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.run.events.NemesisEvents;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.shrink.StoredFinding;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.story.NodeEventCollector;
+import dev.faultline.harness.story.Story;
+import dev.faultline.harness.system.StoryStep;
 import dev.faultline.harness.vary.Candidate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,7 +45,7 @@ record Replay(
     Platform platform,
     long offsetNanos,
     Capture capture,
-    NodeEventCollector nodes) {
+    List<StoryStep> story) {
 
   /**
    * Replays a simulated run.
@@ -51,15 +55,16 @@ record Replay(
    * @return empty if the replay was abandoned
    */
   static Optional<Replay> of(
-      Candidate candidate, Violation violation, Path logs, CompletableFuture<?> stopSignal)
+      StoredFinding stored, Violation violation, Path logs, CompletableFuture<?> stopSignal)
       throws IOException, EnvironmentException {
+    Candidate candidate = stored.candidate();
     try (RunSetup setup = candidate.prepare(Path.of(""))) {
       Simulator simulator = setup.request().simulator().orElseThrow();
       long offsetNanos =
           NemesisEvents.clockIn(violation.history())
               .map(clock -> Duration.between(simulator.epoch(), clock.wallAt(0)).toNanos())
               .orElse(0L);
-      NodeEventCollector nodes = new NodeEventCollector();
+      NodeEventCollector nodes = NodeEventCollector.of(setup.request());
       Map<Path, Long> logSizes = new LinkedHashMap<>();
       Capture capture =
           new Capture(offsetNanos, violation.nanos(), nodes, () -> recordLogSizes(logs, logSizes));
@@ -78,7 +83,7 @@ record Replay(
               simulator.platform(),
               offsetNanos,
               capture,
-              nodes));
+              Story.of(stored.report().history(), stored.report().results(), nodes)));
     }
   }
 
@@ -131,7 +136,7 @@ record Replay(
     Candidate earlier =
         candidate.withoutStepsInSameSetup(
             candidate.stepsAfter(violation.history(), violation.lastEvent()));
-    return new Replay(earlier, violation, history, platform, offsetNanos, capture, nodes);
+    return new Replay(earlier, violation, history, platform, offsetNanos, capture, story);
   }
 
   /** Returns the simulator's time at which the workload and the faults begin. */

@@ -3,9 +3,8 @@ package dev.faultline.harness.shrink;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.shrink.ShrinkSearch.Attempts;
-import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.harness.story.Story;
-import dev.faultline.harness.story.Story.StoryStep;
+import dev.faultline.harness.system.StoryStep;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.ExperimentRunner;
 import dev.faultline.harness.vary.RunOutcome;
@@ -95,7 +94,7 @@ public final class FindingShrinker {
     for (String warning : warnings(smallest)) {
       report = report.withWarning(WARNING_SOURCE, warning);
     }
-    return Optional.of(MinimizedFinding.of(report, stored.nodeEvents()));
+    return Optional.of(MinimizedFinding.of(report, stored.story()));
   }
 
   private List<String> warnings(Reproduction smallest) {
@@ -138,11 +137,10 @@ public final class FindingShrinker {
     }
 
     /**
-     * Builds the story of a run, stores it in the run directory, and regenerates the report so that
-     * it includes the story.
+     * Stores the story of a run in its directory, and regenerates the report so that it includes
+     * the story.
      */
-    static MinimizedFinding of(RunReport report, NodeEventCollector nodes) throws IOException {
-      List<StoryStep> steps = Story.of(report.history(), report.results(), nodes);
+    static MinimizedFinding of(RunReport report, List<StoryStep> steps) throws IOException {
       MinimizedFinding minimized = new MinimizedFinding(report, steps);
       String text = String.join("\n", minimized.story(ScreenText.WIDTH)) + "\n";
       Files.writeString(report.directory().story(), text);

@@ -8,8 +8,10 @@ import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.revisions.RevisionChecker;
 import dev.faultline.checkers.revisions.WatchSegment;
 import dev.faultline.checkers.rules.RulesChecker;
-import dev.faultline.harness.story.Story.StoryStep;
-import dev.faultline.harness.story.Story.StoryStep.Importance;
+import dev.faultline.harness.simulation.story.RecordedOperations;
+import dev.faultline.harness.system.StoryStep;
+import dev.faultline.harness.system.StoryStep.Importance;
+import dev.faultline.harness.system.StorySubject;
 import dev.faultline.results.OperationText;
 import dev.faultline.results.text.NumberText;
 import java.util.ArrayList;
@@ -17,15 +19,16 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Produces the client steps of a story (an annotated trace): the operations of the finding. */
-record ClientSteps(History history, Subject subject, ListAbbreviator lists) {
+record ClientSteps(History history, StorySubject subject, ListAbbreviator lists) {
 
   /** The number of ranges of consecutive revisions shown on each side of a watch's anomaly. */
   private static final int CONTEXT_RANGES = 3;
 
-  static List<StoryStep> of(History history, Subject subject) {
+  static List<StoryStep> of(StorySubject subject) {
+    History history = subject.history();
     List<Json> responses =
         subject.invocations().stream()
-            .filter(invocation -> Subject.hasKnownOutcome(history, invocation))
+            .filter(invocation -> RecordedOperations.hasKnownOutcome(history, invocation))
             .map(invocation -> history.value(history.counterpart(invocation)))
             .toList();
     ClientSteps steps = new ClientSteps(history, subject, new ListAbbreviator(responses));
@@ -38,7 +41,7 @@ record ClientSteps(History history, Subject subject, ListAbbreviator lists) {
    */
   private StoryStep step(int invocation) {
     int completion = history.counterpart(invocation);
-    if (!Subject.hasKnownOutcome(history, invocation)) {
+    if (!RecordedOperations.hasKnownOutcome(history, invocation)) {
       return new StoryStep(
           history.timeNanos(invocation),
           Importance.ESSENTIAL,
@@ -71,21 +74,26 @@ record ClientSteps(History history, Subject subject, ListAbbreviator lists) {
         && pair.size() == 2
         && history.f(invocation).equals("cas")) {
       return "change %s from %s to %s"
-          .formatted(key, Subject.text(pair.getFirst()), Subject.text(pair.getLast()));
+          .formatted(
+              key,
+              RecordedOperations.text(pair.getFirst()),
+              RecordedOperations.text(pair.getLast()));
     }
     return switch (history.f(invocation)) {
       case "read" -> "read " + key;
       case RulesChecker.EXPECT -> "check the rule " + key;
       case "write" ->
-          "write " + Subject.text(argument) + (history.key(invocation) == null ? "" : " to " + key);
+          "write "
+              + RecordedOperations.text(argument)
+              + (history.key(invocation) == null ? "" : " to " + key);
       case RevisionChecker.POLL_WATCHES -> "poll its open watches";
-      case "watch" -> "watch from revision " + Subject.text(argument);
+      case "watch" -> "watch from revision " + RecordedOperations.text(argument);
       default ->
           history.f(invocation)
               + (Json.NULL.equals(argument)
                   ? " " + key
                   : " "
-                      + Subject.text(argument)
+                      + RecordedOperations.text(argument)
                       + (history.key(invocation) == null ? "" : " for " + key));
     };
   }
@@ -95,7 +103,7 @@ record ClientSteps(History history, Subject subject, ListAbbreviator lists) {
       OperationError error = history.error(completion);
       return "refused" + (error == null ? "" : " (" + error.code() + ")");
     }
-    String queueKey = Subject.place(history, invocation);
+    String queueKey = RecordedOperations.queueKey(history, invocation);
     return switch (history.f(invocation)) {
       case "read", "txn" -> lists.text(history.value(completion));
       case RulesChecker.EXPECT ->
@@ -106,7 +114,7 @@ record ClientSteps(History history, Subject subject, ListAbbreviator lists) {
           "done"
               + (queueKey == null
                   ? ""
-                  : ", with " + queueKey + leaseSuffix(Subject.lease(queueKey)));
+                  : ", with " + queueKey + leaseSuffix(RecordedOperations.lease(queueKey)));
     };
   }
 
@@ -179,7 +187,7 @@ record ClientSteps(History history, Subject subject, ListAbbreviator lists) {
       }
     }
     long minRevision =
-        subject.about().revisions().stream()
+        subject.finding().about().revisions().stream()
             .mapToLong(Long::longValue)
             .min()
             .orElse(Long.MAX_VALUE);
@@ -225,7 +233,7 @@ record ClientSteps(History history, Subject subject, ListAbbreviator lists) {
 
     /** Formats {@code value}, replacing the omitted parts of its lists with their length. */
     String text(Json value) {
-      return Subject.text(shortened(value)).replaceAll("\"(… [^\"]*)\"", "$1");
+      return RecordedOperations.text(shortened(value)).replaceAll("\"(… [^\"]*)\"", "$1");
     }
 
     private Json shortened(Json value) {

@@ -2,6 +2,7 @@ package dev.faultline.harness.story;
 
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
@@ -10,8 +11,11 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.harness.run.events.NemesisEvents;
-import dev.faultline.harness.story.Story.StoryStep.Importance;
+import dev.faultline.harness.system.StoryStep;
+import dev.faultline.harness.system.StoryStep.Importance;
+import dev.faultline.harness.system.StorySubject;
 import dev.faultline.results.FaultDescription;
+import dev.faultline.results.FindingEvidence;
 import dev.faultline.results.LeaderTimeline;
 import dev.faultline.results.PowerFailure;
 import dev.faultline.results.text.NumberText;
@@ -21,10 +25,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the <em>story</em> of a finding: an annotated trace of the steps that led to it, short
@@ -40,8 +49,6 @@ public final class Story {
    */
   private static final int MAX_REPEATS = 3;
 
-  private static final String FAULT_PREFIX = "fault: ";
-
   /** Steps within this time before the finding most likely caused it, and count as essential. */
   private static final long FINAL_WINDOW_NANOS = 1_000_000;
 
@@ -55,12 +62,19 @@ public final class Story {
    */
   public static List<StoryStep> of(
       History history, List<CheckResult> results, NodeEventCollector nodes) {
-    Subject subject = Subject.of(history, results);
-    long endNanos = history.timeNanos(history.indexOf(subject.finding().events().getLast()));
+    StorySubject subject = subject(history, results);
+    long endNanos = subject.endNanos() + subject.offsetNanos();
     FaultWindows nemesis = FaultWindows.of(history);
-    List<StoryStep> steps = new ArrayList<>(ClientSteps.of(history, subject));
-    steps.addAll(nodes.steps(history, subject, offsetNanos(history), endNanos));
-    nemesis.windows().forEach(fault -> steps.addAll(stepsOf(fault)));
+    List<StoryStep> steps = new ArrayList<>(ClientSteps.of(subject));
+    steps.addAll(nodes.steps(subject));
+    IdentityHashMap<StoryStep, StoryStep> faultStarts = new IdentityHashMap<>();
+    for (FaultWindow fault : nemesis.windows()) {
+      List<StoryStep> startAndEnd = stepsOf(fault);
+      steps.addAll(startAndEnd);
+      if (startAndEnd.size() == 2) {
+        faultStarts.put(startAndEnd.getLast(), startAndEnd.getFirst());
+      }
+    }
     for (PowerFailure failure : PowerFailure.allIn(nemesis)) {
       steps.add(
           new StoryStep(
@@ -77,15 +91,49 @@ public final class Story {
                   new StoryStep(
                       term.fromNanos(),
                       Importance.TURNING_POINT,
-                      term.node() + " is observed as the leader")));
+                      term.node(),
+                      "is observed as the leader")));
     }
     steps.removeIf(step -> step.nanos() > endNanos);
     steps.sort(Comparator.comparingLong(StoryStep::nanos));
-    List<StoryStep> selected = new ArrayList<>(select(steps, endNanos - FINAL_WINDOW_NANOS));
+    List<StoryStep> selected =
+        new ArrayList<>(select(steps, faultStarts::get, endNanos - FINAL_WINDOW_NANOS));
     selected.add(
         new StoryStep(
             endNanos, Importance.ESSENTIAL, "=> " + withoutTime(history, subject.finding())));
     return selected;
+  }
+
+  private static StorySubject subject(History history, List<CheckResult> results) {
+    Finding first =
+        results.stream()
+            .filter(result -> result.verdict() instanceof Verdict.Invalid)
+            .flatMap(result -> result.violations().stream())
+            .filter(finding -> !finding.events().isEmpty())
+            .findFirst()
+            .orElseGet(() -> findingAtLastEvent(history, results));
+    long offsetNanos = offsetNanos(history);
+    return new StorySubject(
+        history,
+        first,
+        List.copyOf(new TreeSet<>(new FindingEvidence(history).invocations(first))),
+        offsetNanos,
+        history.timeNanos(history.indexOf(first.events().getLast())) - offsetNanos);
+  }
+
+  /**
+   * Creates a finding at the last event, since a liveness failure such as a missing recovery is
+   * certain only when the run ends.
+   */
+  private static Finding findingAtLastEvent(History history, List<CheckResult> results) {
+    String claim =
+        results.stream()
+            .filter(result -> result.verdict() instanceof Verdict.Invalid)
+            .map(CheckResult::summary)
+            .findFirst()
+            .orElse("nothing is wrong");
+    int last = history.place(history.size() - 1);
+    return new Finding(Finding.Severity.VIOLATION, claim, null, List.of(last), List.of());
   }
 
   /** Returns the history time that corresponds to simulator time 0. */
@@ -102,16 +150,10 @@ public final class Story {
     }
     String description = ScreenText.withPlainSpaces(FaultDescription.describe(fault));
     StoryStep begin =
-        new StoryStep(fault.startNanos(), Importance.TURNING_POINT, FAULT_PREFIX + description);
+        new StoryStep(fault.startNanos(), Importance.TURNING_POINT, "fault: " + description);
     String text = ScreenText.withPlainSpaces(FaultDescription.describeEnd(fault));
     return fault.isStopped()
-        ? List.of(
-            begin,
-            new StoryStep(
-                fault.stopNanos(),
-                Importance.TURNING_POINT,
-                text,
-                /* faultStartText= */ begin.text()))
+        ? List.of(begin, new StoryStep(fault.stopNanos(), Importance.TURNING_POINT, text))
         : List.of(begin);
   }
 
@@ -143,14 +185,20 @@ public final class Story {
   /**
    * Selects the steps to show. The most important are kept first and, among equals, those closest
    * to the finding.
+   *
+   * @param faultStart returns the start of the fault that a step ends, or null. An end is shown
+   *     only with its start
    */
-  static List<StoryStep> select(List<StoryStep> candidates, long finalWindowNanos) {
+  static List<StoryStep> select(
+      List<StoryStep> candidates,
+      Function<StoryStep, @Nullable StoryStep> faultStart,
+      long finalWindowNanos) {
     Map<String, Integer> repeatCounts = new HashMap<>();
     List<StoryStep> withoutRepeats =
         candidates.reversed().stream()
             .filter(step ->
                 step.importance() == Importance.ESSENTIAL
-                    || repeatCounts.merge(withoutNode(step), 1, Integer::sum) <= MAX_REPEATS)
+                    || repeatCounts.merge(step.action(), 1, Integer::sum) <= MAX_REPEATS)
             .toList();
     List<StoryStep> selected =
         Stream.of(Importance.ESSENTIAL, Importance.TURNING_POINT, Importance.BACKGROUND)
@@ -163,53 +211,9 @@ public final class Story {
                                 : step.importance())))
             .limit(MAX_STEPS)
             .toList();
-    return withoutOrphanedEnds(candidates.stream().filter(selected::contains).toList());
-  }
-
-  private static String withoutNode(StoryStep step) {
-    String text = step.text();
-    boolean isFault = text.startsWith(FAULT_PREFIX) || !step.faultStartText().isEmpty();
-    return isFault ? text : text.substring(text.indexOf(' ') + 1);
-  }
-
-  /** Drops the end of each fault whose start is not in the story. */
-  private static List<StoryStep> withoutOrphanedEnds(List<StoryStep> steps) {
-    List<String> startedFaults = new ArrayList<>();
-    List<StoryStep> selected = new ArrayList<>();
-    for (StoryStep step : steps) {
-      if (step.text().startsWith(FAULT_PREFIX)) {
-        startedFaults.add(step.text());
-      }
-      if (step.faultStartText().isEmpty() || startedFaults.remove(step.faultStartText())) {
-        selected.add(step);
-      }
-    }
-    return selected;
-  }
-
-  /**
-   * A candidate step for a story.
-   *
-   * @param nanos when it happened, in history time
-   * @param importance its importance
-   * @param text a clause that describes what happened
-   * @param faultStartText if this step ends a fault, the text of the step that began it; otherwise
-   *     empty
-   */
-  public record StoryStep(long nanos, Importance importance, String text, String faultStartText) {
-
-    StoryStep(long nanos, Importance importance, String text) {
-      this(nanos, importance, text, "");
-    }
-
-    /** The importance of a step, in ascending order. */
-    public enum Importance {
-      /** Context that is shown if there is room. */
-      BACKGROUND,
-      /** A turning point: a change of leader, of the running nodes, or of their connectivity. */
-      TURNING_POINT,
-      /** Essential for understanding the finding. */
-      ESSENTIAL
-    }
+    return candidates.stream()
+        .filter(selected::contains)
+        .filter(step -> selected.contains(Objects.requireNonNullElse(faultStart.apply(step), step)))
+        .toList();
   }
 }

@@ -113,7 +113,7 @@ public final class ExperimentRunner {
   private Optional<RunOutcome> simulateInDirectory(
       Candidate candidate, RunRequest request, Predicate<RunOutcome> shouldRetain)
       throws IOException, EnvironmentException {
-    NodeEventCollector nodeEvents = new NodeEventCollector();
+    NodeEventCollector nodeEvents = NodeEventCollector.of(request);
     StorableRun storable = new StorableRun(request.with(nodeEvents));
     try {
       return storable
@@ -136,9 +136,9 @@ public final class ExperimentRunner {
       outcome.stored().get().report().directory().makeLatest();
       return outcome.stored().get();
     }
-    NodeEventCollector nodeEvents = new NodeEventCollector();
     try (RunSetup setup = outcome.candidate().prepare(out.orElseThrow())) {
-      return new RunOutcome.Stored(
+      NodeEventCollector nodeEvents = NodeEventCollector.of(setup.request());
+      return RunOutcome.Stored.of(
           new Run(setup.request().with(nodeEvents), RunListener.SILENT).execute(), nodeEvents);
     }
   }

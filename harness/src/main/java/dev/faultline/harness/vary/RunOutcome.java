@@ -8,6 +8,8 @@ import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.harness.story.NodeEventCollector;
+import dev.faultline.harness.story.Story;
+import dev.faultline.harness.system.StoryStep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,8 +32,13 @@ public record RunOutcome(
     Optional<Path> logs,
     Optional<Stored> stored) {
 
-  /** A run that has a directory, with the events of its nodes. */
-  public record Stored(RunReport report, NodeEventCollector nodeEvents) {}
+  /** A run that has a directory, with the story of its finding. */
+  public record Stored(RunReport report, List<StoryStep> story) {
+
+    static Stored of(RunReport report, NodeEventCollector nodeEvents) {
+      return new Stored(report, Story.of(report.history(), report.results(), nodeEvents));
+    }
+  }
 
   /** Returns the outcome of a simulated run that has no directory. */
   public static RunOutcome of(Candidate candidate, SimulatedRun run, Optional<Path> logs) {
@@ -65,7 +72,7 @@ public record RunOutcome(
         verdict,
         sites,
         logs,
-        Optional.of(new Stored(report, nodeEvents)));
+        Optional.of(Stored.of(report, nodeEvents)));
   }
 
   /** Deletes the run's directory, if it has one. */

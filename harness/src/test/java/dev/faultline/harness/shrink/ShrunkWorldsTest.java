@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.results.FindingKind;
 import java.time.Duration;
@@ -38,7 +39,10 @@ class ShrunkWorldsTest {
                 isAskedFor ? fault.label() : ""),
             Duration.ofMillis(500),
             world -> isAskedFor || world.faults().containsKey(fault));
-    SimulatedRun watched = ShrunkRuns.again(small.shown().candidate(), new NodeEventCollector());
+    SimulatedRun watched =
+        ShrunkRuns.again(
+            small.shown().candidate(),
+            new NodeEventCollector(new RaftSystem().newNarrator().orElseThrow()));
     assertThat(FindingKind.allIn(watched.results())).startsWith(small.found());
     assertThat(FindingKind.allIn(watched.results()))
         .isEqualTo(FindingKind.allIn(small.shown().results()));

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.story.NodeEventCollector;
 import dev.faultline.harness.story.Story;
-import dev.faultline.harness.story.Story.StoryStep;
+import dev.faultline.harness.system.StoryStep;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.results.text.ScreenText;
@@ -66,7 +67,7 @@ class StoriesTest {
   }
 
   private static String of(Candidate candidate) throws Exception {
-    NodeEventCollector nodes = new NodeEventCollector();
+    NodeEventCollector nodes = new NodeEventCollector(new RaftSystem().newNarrator().orElseThrow());
     SimulatedRun run = ShrunkRuns.again(candidate, nodes);
     List<StoryStep> story = Story.of(run.history(), run.results(), nodes);
     return String.join("\n", Story.lines(story, ScreenText.WIDTH)) + "\n";

@@ -8,12 +8,13 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.harness.story.Story.StoryStep;
-import dev.faultline.harness.story.Story.StoryStep.Importance;
 import dev.faultline.harness.system.NodeEvent;
+import dev.faultline.harness.system.StoryStep;
+import dev.faultline.harness.system.StoryStep.Importance;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -94,16 +95,18 @@ class StoryTest {
   @Test
   void omitsOrphanedFaultEndsAndLimitsRepeats() {
     List<StoryStep> known = new ArrayList<>();
+    Map<StoryStep, StoryStep> faultStarts = new HashMap<>();
     for (int time = 0; time < 20; time += 4) {
       known.add(new StoryStep(time, Importance.TURNING_POINT, "fault: n2 killed"));
-      known.add(
-          new StoryStep(time + 1, Importance.TURNING_POINT, "n2 restarted", "fault: n2 killed"));
-      known.add(new StoryStep(time + 2, Importance.TURNING_POINT, "n1 leads"));
-      known.add(new StoryStep(time + 3, Importance.TURNING_POINT, "n2 leads"));
+      known.add(new StoryStep(time + 1, Importance.TURNING_POINT, "n2 restarted"));
+      faultStarts.put(known.get(time + 1), known.get(time));
+      known.add(new StoryStep(time + 2, Importance.TURNING_POINT, "n1", "leads"));
+      known.add(new StoryStep(time + 3, Importance.TURNING_POINT, "n2", "leads"));
     }
-    known.addFirst(new StoryStep(0, Importance.BACKGROUND, "n3 resumed", "fault: n3 paused"));
+    known.addFirst(new StoryStep(0, Importance.BACKGROUND, "n3 resumed"));
+    faultStarts.put(known.getFirst(), new StoryStep(0, Importance.BACKGROUND, "fault: n3 paused"));
 
-    assertThat(Story.select(known, Long.MAX_VALUE))
+    assertThat(Story.select(known, faultStarts::get, Long.MAX_VALUE))
         .extracting(StoryStep::text)
         .containsExactly(
             "fault: n2 killed",

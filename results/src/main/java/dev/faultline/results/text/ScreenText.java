@@ -1,5 +1,6 @@
 package dev.faultline.results.text;
 
+import dev.faultline.checkers.Conjunctions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,10 +48,7 @@ public final class ScreenText {
 
   /** Joins {@code items} as an English list: {@code kill, pause and slow}. */
   public static String joinWithAnd(List<String> items) {
-    int last = items.size() - 1;
-    return last < 1
-        ? String.join("", items)
-        : String.join(", ", items.subList(0, last)) + " and " + items.get(last);
+    return Conjunctions.and(items);
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.faultline.harness.simulation;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.loop.WatchdogLoop;
+import dev.faultline.harness.system.Narrator;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
 import java.time.Duration;
@@ -35,6 +36,11 @@ public record InProcessSimulator(SimulatedSystem system, SystemOptions options)
   @Override
   public Instant epoch() {
     return Instant.EPOCH;
+  }
+
+  @Override
+  public Optional<Narrator> newNarrator() {
+    return system.newNarrator();
   }
 
   @Override

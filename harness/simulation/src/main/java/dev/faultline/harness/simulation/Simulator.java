@@ -3,6 +3,7 @@ package dev.faultline.harness.simulation;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.system.Narrator;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -44,6 +45,11 @@ public interface Simulator {
 
   /** Returns the wall-clock time at which every run starts. */
   Instant epoch();
+
+  /** Returns a narrator for one run, if the system has its own. */
+  default Optional<Narrator> newNarrator() {
+    return Optional.empty();
+  }
 
   /** Returns the coverage points that the nodes can reach, each as a short description. */
   default List<String> coveragePoints() {

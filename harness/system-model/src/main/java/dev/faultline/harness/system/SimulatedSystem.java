@@ -57,6 +57,14 @@ public interface SimulatedSystem extends SystemUnderTest {
     return Optional.empty();
   }
 
+  /**
+   * Returns a narrator for one run. Without one, stories show only the nodes' restarts, crashes and
+   * background faults.
+   */
+  default Optional<Narrator> newNarrator() {
+    return Optional.empty();
+  }
+
   /** Returns the coverage points that nodes can report, each as a short description. */
   default List<String> coveragePoints() {
     return List.of();

@@ -1,6 +1,7 @@
 package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.harness.system.Membership;
+import dev.faultline.harness.system.Narrator;
 import dev.faultline.harness.system.SimulatedConnection;
 import dev.faultline.harness.system.SimulatedMachine;
 import dev.faultline.harness.system.SimulatedNode;
@@ -97,6 +98,11 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
       case RAFT -> "the bundled Raft server behind the etcd v3 API";
       case PAXOS -> "the bundled server with Multi-Paxos in place of Raft";
     };
+  }
+
+  @Override
+  public Optional<Narrator> newNarrator() {
+    return Optional.of(new BundledNarrator());
   }
 
   @Override

@@ -1,10 +1,9 @@
-package dev.faultline.harness.story;
+package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.checkers.About;
-import dev.faultline.harness.simulation.bundled.IncarnationEvent;
-import dev.faultline.harness.simulation.bundled.ServerInvariant;
-import dev.faultline.harness.story.Story.StoryStep.Importance;
+import dev.faultline.harness.simulation.story.StepSink;
 import dev.faultline.harness.system.NodeEvent;
+import dev.faultline.harness.system.StoryStep.Importance;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -13,9 +12,9 @@ import java.util.Set;
 /** Produces the story steps about snapshots: which nodes create, send and install them. */
 final class SnapshotSteps {
 
-  private final Subject subject;
+  private final LogSubject subject;
   private final StepSink sink;
-  private final Importance weight;
+  private final Importance importance;
 
   /** For each node, the senders already shown as sending it a snapshot. Reset when one arrives. */
   private final Map<String, Set<String>> senders = new HashMap<>();
@@ -29,10 +28,10 @@ final class SnapshotSteps {
   /** The most recently requested part of each snapshot transfer. */
   private final Map<String, Integer> lastRequestedParts = new HashMap<>();
 
-  SnapshotSteps(Subject subject, StepSink sink) {
+  SnapshotSteps(LogSubject subject, StepSink sink) {
     this.subject = subject;
     this.sink = sink;
-    this.weight =
+    this.importance =
         subject.violates(
                 ServerInvariant.COMMITTED_SNAPSHOT,
                 ServerInvariant.SAME_SNAPSHOT,
@@ -52,7 +51,7 @@ final class SnapshotSteps {
         if (senders.computeIfAbsent(sent.peer(), unused -> new HashSet<>()).add(sent.node())) {
           sink.addStep(
               sent,
-              weight,
+              importance,
               ("sends %s a snapshot up to entry %d, because it has compacted the entries that the"
                       + " follower needs")
                   .formatted(sent.peer(), sent.index()));
@@ -63,7 +62,7 @@ final class SnapshotSteps {
         senders.remove(refused.node());
         sink.addStep(
             refused,
-            weight,
+            importance,
             "ignores a snapshot up to entry %d, because it has committed entry %d"
                 .formatted(refused.index(), refused.commitIndex()));
       }
@@ -89,7 +88,7 @@ final class SnapshotSteps {
     if (before != null && request.chunk() < before) {
       sink.addStep(
           request,
-          weight,
+          importance,
           "requests the snapshot of %s from part %d on, after it had requested part %d"
               .formatted(request.peer(), request.chunk(), before));
     }
@@ -109,7 +108,7 @@ final class SnapshotSteps {
           Importance.ESSENTIAL,
           "finishes writing its own snapshot, which it started before it installed the one up to entry "
               + about.entries().getFirst());
-    } else if (weight == Importance.ESSENTIAL && storedIndexes.add(stored.index())) {
+    } else if (importance == Importance.ESSENTIAL && storedIndexes.add(stored.index())) {
       sink.addStep( // Only the first node to store it is shown.
           stored,
           Importance.BACKGROUND,

@@ -1,59 +1,43 @@
-package dev.faultline.harness.story;
+package dev.faultline.harness.simulation.bundled;
+
+import static dev.faultline.harness.simulation.story.RecordedOperations.completionMeta;
+import static dev.faultline.harness.simulation.story.RecordedOperations.lease;
+import static dev.faultline.harness.simulation.story.RecordedOperations.queueKey;
+import static dev.faultline.harness.simulation.story.RecordedOperations.text;
 
 import dev.faultline.checkers.About;
-import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.coordination.CoordinationAnomaly;
-import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.harness.simulation.ClusterInvariant;
-import dev.faultline.harness.simulation.bundled.LogEntry;
-import dev.faultline.harness.simulation.bundled.ServerInvariant;
 import dev.faultline.harness.system.SafetyInvariant;
-import dev.faultline.results.FindingEvidence;
+import dev.faultline.harness.system.StorySubject;
 import dev.faultline.workloads.coordination.LockOperation;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The subject of a finding: the client operations and writes that it involves. Used to select the
- * relevant log entries and events.
+ * A finding with the writes that it involves, which select the relevant entries of the bundled
+ * server's log.
  *
  * @param finding the violation that the run's headline reports
  * @param invocations the history indexes of the invocations of its operations, in order
  * @param writes the writes of those operations, each as key and value
  */
-record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
-
-  /** Matches a key in the wait queue of a lock or election, which ends with its lease id in hex. */
-  private static final Pattern QUEUE_KEY = Pattern.compile(".*/([0-9a-f]{1,16})");
+record LogSubject(Finding finding, List<Integer> invocations, Set<String> writes) {
 
   private static final String DELETED = "null";
 
-  static Subject of(History history, List<CheckResult> results) {
-    Finding first =
-        results.stream()
-            .filter(result -> result.verdict() instanceof Verdict.Invalid)
-            .flatMap(result -> result.violations().stream())
-            .filter(finding -> !finding.events().isEmpty())
-            .findFirst()
-            .orElseGet(() -> findingAtLastEvent(history, results));
-    Set<Integer> invocations = new TreeSet<>(new FindingEvidence(history).invocations(first));
+  static LogSubject of(StorySubject subject) {
+    History history = subject.history();
     Set<String> writes = new HashSet<>();
-    for (int invocation : invocations) {
+    for (int invocation : subject.invocations()) {
       writes.addAll(revocations(history, invocation));
       if (history.f(invocation).equals("txn")) {
         writes.addAll(writesOfTransaction(history.value(invocation)));
@@ -63,23 +47,8 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
         writes.add(write(String.valueOf(history.key(invocation)), written(history, invocation)));
       }
     }
-    first.about().values().forEach((key, value) -> writes.add(write(key, text(value))));
-    return new Subject(first, List.copyOf(invocations), writes);
-  }
-
-  /**
-   * Creates a finding at the last event, since a liveness failure such as a missing recovery is
-   * certain only when the run ends.
-   */
-  private static Finding findingAtLastEvent(History history, List<CheckResult> results) {
-    String claim =
-        results.stream()
-            .filter(result -> result.verdict() instanceof Verdict.Invalid)
-            .map(CheckResult::summary)
-            .findFirst()
-            .orElse("nothing is wrong");
-    int last = history.place(history.size() - 1);
-    return new Finding(Finding.Severity.VIOLATION, claim, null, List.of(last), List.of());
+    subject.finding().about().values().forEach((key, value) -> writes.add(write(key, text(value))));
+    return new LogSubject(subject.finding(), subject.invocations(), writes);
   }
 
   private static List<String> writesOfTransaction(Json operations) {
@@ -157,7 +126,7 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
         instanceof Json.Int(long lease)) {
       deletions.add(write("lease " + lease, DELETED));
     }
-    String queueKey = place(history, invocation);
+    String queueKey = queueKey(history, invocation);
     if (queueKey != null) {
       deletions.add(write(queueKey, DELETED));
       deletions.add(write(lease(queueKey), DELETED));
@@ -165,34 +134,8 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
     return deletions;
   }
 
-  /**
-   * Returns the lease of a wait queue key, named as in log entries; an empty string if the key has
-   * none.
-   */
-  static String lease(String queueKey) {
-    Matcher lease = QUEUE_KEY.matcher(queueKey);
-    return lease.matches() ? "lease " + Long.parseUnsignedLong(lease.group(1), 16) : "";
-  }
-
-  /**
-   * Returns the wait queue key through which an operation acquired a lock or leadership, or null.
-   */
-  static @Nullable String place(History history, int invocation) {
-    return completionMeta(history, invocation).get(LockOperation.STORE_KEY)
-            instanceof Json.Text(String key)
-        ? key
-        : null;
-  }
-
-  /** Returns the metadata of an operation's completion. */
-  private static Map<String, Json> completionMeta(History history, int invocation) {
-    int completion = history.counterpart(invocation);
-    Json.Obj meta = completion < 0 ? null : history.meta(completion);
-    return meta == null ? Map.of() : meta.members();
-  }
-
   /** Returns the value that an operation writes; for a compare-and-set, the new value. */
-  static String written(History history, int invocation) {
+  private static String written(History history, int invocation) {
     Json value = history.value(invocation);
     return text(
         value instanceof Json.Array(List<Json> pair) && pair.size() == 2 ? pair.getLast() : value);
@@ -211,17 +154,7 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
     };
   }
 
-  static String text(Json value) {
-    return value instanceof Json.Text(String text) ? text : JsonWriter.toString(value);
-  }
-
   private static String write(String key, String value) {
     return key + "=" + value;
-  }
-
-  /** Returns whether the operation invoked at index {@code invocation} has a known outcome. */
-  static boolean hasKnownOutcome(History history, int invocation) {
-    int completion = history.counterpart(invocation);
-    return completion >= 0 && history.type(completion) != EventType.INFO;
   }
 }

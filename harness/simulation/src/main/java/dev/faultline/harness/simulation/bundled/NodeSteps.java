@@ -1,18 +1,13 @@
-package dev.faultline.harness.story;
+package dev.faultline.harness.simulation.bundled;
 
-import com.google.common.base.Throwables;
+import dev.faultline.checkers.Conjunctions;
+import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.revisions.RevisionAnomaly;
-import dev.faultline.harness.simulation.MachineEvent;
-import dev.faultline.harness.simulation.StackText;
-import dev.faultline.harness.simulation.bundled.IncarnationEvent;
-import dev.faultline.harness.simulation.bundled.LogEntry;
-import dev.faultline.harness.simulation.bundled.ServerInvariant;
-import dev.faultline.harness.story.Story.StoryStep;
-import dev.faultline.harness.story.Story.StoryStep.Importance;
+import dev.faultline.harness.simulation.story.MachineSteps;
 import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
-import dev.faultline.results.text.NumberText;
-import dev.faultline.results.text.ScreenText;
+import dev.faultline.harness.system.StoryStep;
+import dev.faultline.harness.system.StoryStep.Importance;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class NodeSteps {
 
-  final Subject subject;
+  final LogSubject subject;
   final DiskSteps disk;
   private final SnapshotSteps snapshots;
+  private final MachineSteps machines = new MachineSteps(this::addStep);
   private final List<StoryStep> steps = new ArrayList<>();
 
   /** The events that invariant checkers cited as evidence of a violation. */
@@ -59,7 +55,7 @@ abstract class NodeSteps {
    */
   private boolean hasThrown;
 
-  NodeSteps(Subject subject) {
+  NodeSteps(LogSubject subject) {
     this.subject = subject;
     this.disk = new DiskSteps(subject, this::addStep);
     this.snapshots = new SnapshotSteps(subject, this::addStep);
@@ -94,10 +90,7 @@ abstract class NodeSteps {
   final void processCommon(NodeEvent event) {
     switch (event) {
       case NodeEvent.Started began -> onStarted(began);
-      case NodeEvent.Failed failed when markSeen("failure") -> onFailed(failed);
-      case MachineEvent.FaultChanged fault ->
-          addStep(fault, Importance.BACKGROUND, fault.description());
-      case MachineEvent.LostPower lost -> disk.onPowerLoss(lost);
+      case NodeEvent.Failed unused when markSeen("failure") -> disk.addNewFiles();
       case IncarnationEvent.ApplyFailed failed -> {
         hasUnappliedEntry = true;
         addEssentialStep(failed, "cannot apply entry " + failed.index() + ": " + failed.command());
@@ -110,33 +103,10 @@ abstract class NodeSteps {
       case IncarnationEvent.Synced synced -> disk.synced(synced);
       default -> snapshots.process(event);
     }
-  }
-
-  /**
-   * Adds the steps for a node failure. An invariant violation or an exception's message is not
-   * repeated, since it is the finding itself.
-   */
-  private void onFailed(NodeEvent.Failed failed) {
-    disk.addNewFiles();
-    disk.addRemainingFiles(failed.node());
-    boolean isRestarting = disk.isDown(failed.node());
-    if (!(failed.cause() instanceof InvariantViolationException)) {
-      Throwable cause = Throwables.getRootCause(failed.cause());
-      boolean isInFinding = failed.cause().toString().contains(String.valueOf(cause.getMessage()));
-      addEssentialStep(
-          failed,
-          (isRestarting ? "restarts and " : "")
-              + "throws "
-              + (isInFinding ? cause.getClass().getSimpleName() : cause)
-              + " in "
-              + StackText.of(cause.getStackTrace()));
-    } else if (isRestarting) {
-      addEssentialStep(failed, "restarts and reads its disk");
-    }
+    machines.process(event);
   }
 
   private void onStarted(NodeEvent.Started began) {
-    disk.onStarted(began.node());
     IncarnationEvent.Recovered recovered = recoveredStates.get(began.node());
     List<LogEntry> lostEntries = recovered == null ? List.of() : recovered.lostEntries();
     Long before =
@@ -154,8 +124,7 @@ abstract class NodeSteps {
           reusesIncarnation || lostEntries.stream().anyMatch(subject::includes)
               ? Importance.ESSENTIAL
               : Importance.TURNING_POINT,
-          "restarts after "
-              + (began.repaired() ? "its disk was repaired" : "a power loss")
+          MachineSteps.describeRestart(began)
               + (snapshot == 0 ? withoutSnapshot : ", from its snapshot up to entry " + snapshot)
               + (reusesIncarnation ? ", and reuses incarnation number " + before : "")
               + (lostEntries.isEmpty()
@@ -239,16 +208,16 @@ abstract class NodeSteps {
     addStep(event, Importance.ESSENTIAL, text);
   }
 
-  final void addStep(NodeEvent event, Importance weight, String text) {
-    steps.add(new StoryStep(event.nanos(), weight, event.node() + " " + text));
+  final void addStep(NodeEvent event, Importance importance, String text) {
+    steps.add(StoryStep.of(event, importance, text));
   }
 
   final String describeEntries(List<LogEntry> entries) {
     List<LogEntry> named = entries.stream().filter(subject::includes).limit(2).toList();
     List<LogEntry> shown = named.isEmpty() ? entries.subList(0, 1) : named;
     int others = entries.size() - shown.size();
-    return ScreenText.joinWithAnd(shown.stream().map(NodeSteps::describeEntry).toList())
-        + (others == 0 ? "" : " and " + NumberText.count(others, "other"));
+    return Conjunctions.and(shown.stream().map(NodeSteps::describeEntry).toList())
+        + (others == 0 ? "" : " and " + Plurals.of(others, "other"));
   }
 
   static String describeEntry(LogEntry entry) {

@@ -1,15 +1,11 @@
-package dev.faultline.harness.story;
+package dev.faultline.harness.simulation.bundled;
 
 import com.google.common.collect.EvictingQueue;
-import dev.faultline.harness.simulation.bundled.IncarnationEvent;
-import dev.faultline.harness.simulation.bundled.LogEntry;
-import dev.faultline.harness.simulation.bundled.RaftEvent;
-import dev.faultline.harness.simulation.bundled.ServerInvariant;
-import dev.faultline.harness.story.Story.StoryStep.Importance;
+import dev.faultline.checkers.Conjunctions;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.SafetyInvariant;
+import dev.faultline.harness.system.StoryStep.Importance;
 import dev.faultline.raft.core.RaftMessage;
-import dev.faultline.results.text.ScreenText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +42,7 @@ final class RaftSteps extends NodeSteps {
   /** The last relevant entry that any leader has committed. */
   private @Nullable LogEntry committed;
 
-  RaftSteps(Subject subject) {
+  RaftSteps(LogSubject subject) {
     super(subject);
   }
 
@@ -72,7 +68,7 @@ final class RaftSteps extends NodeSteps {
                     elected.term(),
                     elected.voters().isEmpty()
                         ? ""
-                        : ", with the votes of " + ScreenText.joinWithAnd(elected.voters())));
+                        : ", with the votes of " + Conjunctions.and(elected.voters())));
       }
       case RaftEvent.Appended appended -> onAppended(appended);
       case RaftEvent.Truncated truncation ->
@@ -195,7 +191,9 @@ final class RaftSteps extends NodeSteps {
     if (LogEntry.MEMBERS.equals(entry.key())) {
       if (markSeen("held " + entry)) {
         addStep(
-            appended, weightOfMembers(entry), "appends " + describeEntry(entry) + " to its log");
+            appended,
+            importanceOfMembers(entry),
+            "appends " + describeEntry(entry) + " to its log");
       }
     } else if (subject.includes(entry) && markSeen("held " + effectKey(entry))) {
       if (entry.key() != null && entry.value() != null) {
@@ -209,7 +207,7 @@ final class RaftSteps extends NodeSteps {
    * Returns the importance of a membership entry. Membership defines the majority, so it is
    * relevant to every invariant among nodes.
    */
-  private Importance weightOfMembers(LogEntry entry) {
+  private Importance importanceOfMembers(LogEntry entry) {
     return subject.includes(entry)
         ? Importance.ESSENTIAL
         : subject.invocations().isEmpty() ? Importance.TURNING_POINT : Importance.BACKGROUND;
@@ -227,14 +225,14 @@ final class RaftSteps extends NodeSteps {
         switch (commitEvent.storedOn().size()) {
           case 0 -> "disks of no node";
           case 1 -> "disk of " + commitEvent.storedOn().getFirst();
-          default -> "disks of " + ScreenText.joinWithAnd(commitEvent.storedOn());
+          default -> "disks of " + Conjunctions.and(commitEvent.storedOn());
         };
     for (LogEntry entry : commitEvent.entries()) {
       if (LogEntry.MEMBERS.equals(entry.key())) {
         if (markSeen("committed " + entry)) {
           addStep(
               commitEvent,
-              weightOfMembers(entry),
+              importanceOfMembers(entry),
               "commits the membership change in entry " + entry.index());
         }
       } else if (subject.includes(entry) && markSeen("committed " + effectKey(entry))) {

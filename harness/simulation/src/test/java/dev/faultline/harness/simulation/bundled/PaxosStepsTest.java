@@ -1,13 +1,9 @@
-package dev.faultline.harness.story;
+package dev.faultline.harness.simulation.bundled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
-import dev.faultline.harness.simulation.bundled.IncarnationEvent;
-import dev.faultline.harness.simulation.bundled.LogEntry;
-import dev.faultline.harness.simulation.bundled.PaxosEvent;
-import dev.faultline.harness.simulation.bundled.ServerInvariant;
 import dev.faultline.harness.system.NodeEvent;
 import java.util.List;
 import java.util.Set;
@@ -20,10 +16,10 @@ class PaxosStepsTest {
 
   private static final About SLOT_7 = About.NOTHING.withEntries(7);
 
-  private static List<String> told(About about, NodeEvent... events) {
+  private static List<String> steps(About about, NodeEvent... events) {
     Finding finding =
         new Finding(Finding.Severity.VIOLATION, "it is so", null, List.of(0), List.of());
-    return new PaxosSteps(new Subject(finding.with(about), List.of(0), Set.of()))
+    return new PaxosSteps(new LogSubject(finding.with(about), List.of(0), Set.of()))
         .buildSteps(List.of(events)).stream()
             .map(step -> step.importance() + " " + step.text())
             .toList();
@@ -32,7 +28,7 @@ class PaxosStepsTest {
   @Test
   void showsHowTwoValuesWereProposedForASlot() {
     assertThat(
-            told(
+            steps(
                 SLOT_7,
                 new PaxosEvent.Proposed(1, "n1", 3, ONE),
                 new PaxosEvent.Accepted(2, "n3", 3, 7),
@@ -56,7 +52,7 @@ class PaxosStepsTest {
     NodeEvent second = new PaxosEvent.SentPrepare(2, "n2", 9, 7);
     NodeEvent promised = new PaxosEvent.Promised(2, "n3", 9, "n2", List.of());
     assertThat(
-            told(
+            steps(
                 About.NOTHING,
                 first,
                 new PaxosEvent.Proposed(1, "n1", 3, ONE),
@@ -75,7 +71,7 @@ class PaxosStepsTest {
   @Test
   void showsTheAcceptedValuesThatAPromiseOmits() {
     assertThat(
-            told(
+            steps(
                 SLOT_7,
                 new PaxosEvent.Promised(1, "n3", 3, "n1", List.of()),
                 new PaxosEvent.Proposed(2, "n1", 3, ONE),
@@ -90,7 +86,7 @@ class PaxosStepsTest {
   @Test
   void showsTheReadThatMissesAChosenValue() {
     assertThat(
-            told(
+            steps(
                 SLOT_7,
                 new IncarnationEvent.Applied(1, "n1", ONE, false),
                 new PaxosEvent.AllowedRead(2, "n2", "n3", 7),

@@ -1,15 +1,12 @@
-package dev.faultline.harness.story;
+package dev.faultline.harness.simulation.bundled;
 
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.SortedSetMultimap;
 import com.google.common.collect.TreeMultimap;
-import dev.faultline.harness.simulation.bundled.IncarnationEvent;
-import dev.faultline.harness.simulation.bundled.LogEntry;
-import dev.faultline.harness.simulation.bundled.PaxosEvent;
-import dev.faultline.harness.story.Story.StoryStep.Importance;
+import dev.faultline.checkers.Conjunctions;
 import dev.faultline.harness.system.NodeEvent;
-import dev.faultline.results.text.ScreenText;
+import dev.faultline.harness.system.StoryStep.Importance;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +34,7 @@ final class PaxosSteps extends NodeSteps {
   /** The last relevant entry that any node has applied. */
   private @Nullable LogEntry chosen;
 
-  PaxosSteps(Subject subject) {
+  PaxosSteps(LogSubject subject) {
     super(subject);
   }
 
@@ -54,7 +51,7 @@ final class PaxosSteps extends NodeSteps {
     }
   }
 
-  private Importance weightOf(NodeEvent event) {
+  private Importance importanceOf(NodeEvent event) {
     return isEvidence(event) ? Importance.ESSENTIAL : Importance.BACKGROUND;
   }
 
@@ -63,7 +60,7 @@ final class PaxosSteps extends NodeSteps {
     if (markSeen("asked " + prepare.node() + " " + prepare.number())) {
       addStep(
           prepare,
-          weightOf(prepare),
+          importanceOf(prepare),
           "asks for promises under number %d, for slots %d and up"
               .formatted(prepare.number(), prepare.firstSlot()));
     }
@@ -84,12 +81,12 @@ final class PaxosSteps extends NodeSteps {
     if (!omitted.isEmpty()) {
       addEssentialStep(
           promised,
-          text + ", and does not report that it has accepted " + ScreenText.joinWithAnd(omitted));
+          text + ", and does not report that it has accepted " + Conjunctions.and(omitted));
     } else if (!reportedValues.isEmpty()) {
       addStep(
           promised,
-          weightOf(promised),
-          text + ", and reports that it has accepted " + ScreenText.joinWithAnd(reportedValues));
+          importanceOf(promised),
+          text + ", and reports that it has accepted " + Conjunctions.and(reportedValues));
     } else if (isEvidence(promised)) {
       addEssentialStep(promised, text);
     }
@@ -127,7 +124,7 @@ final class PaxosSteps extends NodeSteps {
               + proposal.number()
               + (nodes.isEmpty()
                   ? ", without a promise from any other node"
-                  : ", with the promises of " + ScreenText.joinWithAnd(List.copyOf(nodes))));
+                  : ", with the promises of " + Conjunctions.and(List.copyOf(nodes))));
     }
     if (!subject.includes(entry)) {
       return;
@@ -189,7 +186,7 @@ final class PaxosSteps extends NodeSteps {
             + describeSlot(entry)
             + (nodes.isEmpty()
                 ? ""
-                : ", which " + ScreenText.joinWithAnd(List.copyOf(nodes)) + " also accepted"));
+                : ", which " + Conjunctions.and(List.copyOf(nodes)) + " also accepted"));
   }
 
   private static String describeSlot(LogEntry entry) {

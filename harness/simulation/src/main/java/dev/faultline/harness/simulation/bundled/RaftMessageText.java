@@ -1,4 +1,4 @@
-package dev.faultline.harness.story;
+package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.harness.simulation.bundled.RaftEvent.LogEnd;
 import dev.faultline.raft.core.RaftMessage;

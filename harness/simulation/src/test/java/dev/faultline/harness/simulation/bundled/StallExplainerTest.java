@@ -1,11 +1,9 @@
-package dev.faultline.harness.story;
+package dev.faultline.harness.simulation.bundled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.recovery.RecoveryChecker;
-import dev.faultline.harness.simulation.bundled.LogEntry;
-import dev.faultline.harness.simulation.bundled.RaftEvent;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.raft.core.RaftMessage;
 import java.util.List;
@@ -16,7 +14,7 @@ class StallExplainerTest {
 
   private static final long END_NANOS = 100;
 
-  private static List<String> told(List<NodeEvent> events, NodeEvent.Sent... lastMessages) {
+  private static List<String> steps(List<NodeEvent> events, NodeEvent.Sent... lastMessages) {
     Finding finding =
         new Finding(
             Finding.Severity.VIOLATION,
@@ -25,13 +23,13 @@ class StallExplainerTest {
             null,
             List.of(0),
             List.of());
-    return new StallExplainer(new Subject(finding, List.of(), Set.of()), events, END_NANOS)
+    return new StallExplainer(new LogSubject(finding, List.of(), Set.of()), events, END_NANOS)
         .explain(List.of(lastMessages)).stream()
             .map(step -> step.nanos() + " " + step.text())
             .toList();
   }
 
-  private static NodeEvent.Sent said(long nanos, String from, String to, RaftMessage message) {
+  private static NodeEvent.Sent sent(long nanos, String from, String to, RaftMessage message) {
     return new NodeEvent.Sent(nanos, from, to, message, message.sizeBytes());
   }
 
@@ -39,13 +37,13 @@ class StallExplainerTest {
   void aFollowerThatStaysBehindAndNotTheOthers() {
     RaftMessage heartbeat = new RaftMessage.AppendRequest(3, 45, 3, List.of(), 45, 8);
     assertThat(
-            told(
+            steps(
                 List.of(new RaftEvent.BecameLeader(5, "n1", 3, List.of())),
-                said(4, "n2", "n3", new RaftMessage.VoteResponse(3, false, true)),
-                said(7, "n1", "n2", heartbeat),
-                said(7, "n1", "n3", heartbeat),
-                said(8, "n2", "n1", new RaftMessage.AppendResponse(3, false, 0, 0, 1, 8)),
-                said(8, "n3", "n1", new RaftMessage.AppendResponse(3, true, 45, 0, 0, 8))))
+                sent(4, "n2", "n3", new RaftMessage.VoteResponse(3, false, true)),
+                sent(7, "n1", "n2", heartbeat),
+                sent(7, "n1", "n3", heartbeat),
+                sent(8, "n2", "n1", new RaftMessage.AppendResponse(3, false, 0, 0, 1, 8)),
+                sent(8, "n3", "n1", new RaftMessage.AppendResponse(3, true, 45, 0, 0, 8))))
         .containsExactly(
             "7 n1 last sends n2 a heartbeat to follow entry 45 of term 3, with commit index 45",
             "8 n2 last sends n1 a rejection that asks for entries from 1 on");
@@ -55,13 +53,13 @@ class StallExplainerTest {
   void aFollowerThatAnswersAndGetsNothing() {
     LogEntry entry = new LogEntry(46, 3, null, null, null);
     assertThat(
-            told(
+            steps(
                 List.of(
                     new RaftEvent.Appended(2_000_000_000, "n1", entry),
                     new RaftEvent.Appended(2_000_000_000, "n3", entry)),
-                said(7, "n1", "n2", new RaftMessage.AppendRequest(3, 45, 3, List.of(), 45, 8)),
-                said(8, "n2", "n1", new RaftMessage.AppendResponse(3, true, 45, 0, 0, 8)),
-                said(8, "n3", "n1", new RaftMessage.AppendResponse(3, true, 46, 0, 0, 8))))
+                sent(7, "n1", "n2", new RaftMessage.AppendRequest(3, 45, 3, List.of(), 45, 8)),
+                sent(8, "n2", "n1", new RaftMessage.AppendResponse(3, true, 45, 0, 0, 8)),
+                sent(8, "n3", "n1", new RaftMessage.AppendResponse(3, true, 46, 0, 0, 8))))
         .hasSize(2)
         .endsWith("8 n2 last sends n1 an acknowledgment of all entries up to 45");
   }
@@ -70,15 +68,15 @@ class StallExplainerTest {
   void candidatesTheirVotesAndWhomEachTakesForAMember() {
     RaftMessage asks = new RaftMessage.VoteRequest(4, 12, 3, true);
     assertThat(
-            told(
+            steps(
                 List.of(
                     new RaftEvent.MembershipChanged(1, "n1", 9, "n1, n2 without a vote, n3"),
                     new RaftEvent.MembershipChanged(1, "n2", 9, "n1, n2 without a vote, n3"),
                     new RaftEvent.MembershipChanged(2, "n1", 12, "n1, n2, n3"),
                     new RaftEvent.MembershipChanged(2, "n3", 12, "n1, n2, n3")),
-                said(150, "n1", "n3", asks),
-                said(150, "n1", "n2", asks),
-                said(151, "n2", "n1", new RaftMessage.VoteResponse(3, false, true))))
+                sent(150, "n1", "n3", asks),
+                sent(150, "n1", "n2", asks),
+                sent(151, "n2", "n1", new RaftMessage.VoteResponse(3, false, true))))
         .containsExactly(
             "100 n1 last sends n2 and n3 a request for a pre-vote in term 4, with a log that ends with entry 12 of term 3",
             "100 n2 last sends n1 no as its pre-vote for term 3",

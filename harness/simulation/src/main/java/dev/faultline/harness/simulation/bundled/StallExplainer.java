@@ -1,13 +1,12 @@
-package dev.faultline.harness.story;
+package dev.faultline.harness.simulation.bundled;
 
 import com.google.common.collect.Streams;
-import dev.faultline.harness.simulation.bundled.RaftEvent;
-import dev.faultline.harness.story.Story.StoryStep;
-import dev.faultline.harness.story.Story.StoryStep.Importance;
+import dev.faultline.checkers.Conjunctions;
 import dev.faultline.harness.system.NodeEvent;
+import dev.faultline.harness.system.StoryStep;
+import dev.faultline.harness.system.StoryStep.Importance;
 import dev.faultline.raft.core.RaftMessage;
 import dev.faultline.raft.node.Snapshots.SnapshotMessage;
-import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -26,7 +25,7 @@ import java.util.TreeMap;
  * @param endNanos the simulator time at which the stall was detected. Steps are capped at this
  *     time, because stuck nodes keep repeating their messages
  */
-record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
+record StallExplainer(LogSubject subject, List<NodeEvent> events, long endNanos) {
 
   /**
    * A follower counts as lagging if its leader's log last grew more than this long after its own.
@@ -56,8 +55,7 @@ record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
     }
     List<StoryStep> steps = new ArrayList<>();
     bySenderAndText.forEach((key, all) -> {
-      String peers =
-          ScreenText.joinWithAnd(all.stream().map(NodeEvent.Sent::peer).sorted().toList());
+      String peers = Conjunctions.and(all.stream().map(NodeEvent.Sent::peer).sorted().toList());
       steps.add(
           new StoryStep(
               Math.min(endNanos, all.getLast().nanos()),
@@ -146,7 +144,7 @@ record StallExplainer(Subject subject, List<NodeEvent> events, long endNanos) {
             new StoryStep(
                 endNanos,
                 Importance.ESSENTIAL,
-                "in the log of " + ScreenText.joinWithAnd(view.getValue()) + " " + view.getKey()))
+                "in the log of " + Conjunctions.and(view.getValue()) + " " + view.getKey()))
         .toList();
   }
 

@@ -1,4 +1,4 @@
-package dev.faultline.harness.story;
+package dev.faultline.harness.simulation.bundled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,13 +9,10 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.harness.simulation.MachineEvent;
 import dev.faultline.harness.simulation.MachineEvent.SurvivingFile;
-import dev.faultline.harness.simulation.bundled.IncarnationEvent;
-import dev.faultline.harness.simulation.bundled.LogEntry;
-import dev.faultline.harness.simulation.bundled.RaftEvent;
 import dev.faultline.harness.simulation.bundled.RaftEvent.LogEnd;
-import dev.faultline.harness.simulation.bundled.ServerInvariant;
 import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
+import dev.faultline.harness.system.StorySubject;
 import dev.faultline.raft.core.RaftMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,14 +24,14 @@ class RaftStepsTest {
   private static final LogEntry ONE = new LogEntry(7, 1, "n1/1/1", "k", "1");
   private static final LogEntry SAME_LATER = new LogEntry(9, 2, "n1/1/1", "k", "1");
 
-  private static List<String> told(About about, NodeEvent... events) {
-    return told(ObjectAnomaly.STALE_READ, about, events);
+  private static List<String> steps(About about, NodeEvent... events) {
+    return steps(ObjectAnomaly.STALE_READ, about, events);
   }
 
-  private static List<String> told(Finding.Kind kind, About about, NodeEvent... events) {
+  private static List<String> steps(Finding.Kind kind, About about, NodeEvent... events) {
     Finding finding =
         new Finding(Finding.Severity.VIOLATION, kind, "it is so", null, List.of(0), List.of());
-    Subject subject = new Subject(finding.with(about), List.of(), Set.of("k=1"));
+    LogSubject subject = new LogSubject(finding.with(about), List.of(), Set.of("k=1"));
     return new RaftSteps(subject)
         .buildSteps(List.of(events)).stream()
             .map(step -> step.importance() + " " + step.text())
@@ -52,7 +49,7 @@ class RaftStepsTest {
   @Test
   void entriesLostInAPowerCut() {
     assertThat(
-            told(
+            steps(
                 About.NOTHING,
                 new IncarnationEvent.Recovered(1, "n1", 0, List.of(), 1),
                 new NodeEvent.Started(1, "n1", 1, false),
@@ -67,7 +64,7 @@ class RaftStepsTest {
   @Test
   void aWriteLeftUnfinishedBeforeARestart() {
     assertThat(
-            told(
+            steps(
                 About.NOTHING,
                 new MachineEvent.LostPower(1, "n1", List.of(new SurvivingFile("wal-1.log", 9, 20))),
                 new MachineEvent.LostPower(2, "n2", List.of(new SurvivingFile("wal-1.log", 5, 20))),
@@ -85,7 +82,7 @@ class RaftStepsTest {
     List<SurvivingFile> files = new ArrayList<>(List.of(new SurvivingFile("a.snap", 9, 20)));
     List.of("b", "c", "d", "e").forEach(name -> files.add(new SurvivingFile(name, 1, 1)));
     assertThat(
-            told(
+            steps(
                 About.NOTHING,
                 new MachineEvent.LostPower(1, "n1", files),
                 new MachineEvent.LostPower(1, "n2", files),
@@ -99,7 +96,7 @@ class RaftStepsTest {
   @Test
   void whenAnOldReadWasAskedAboutAndWhatWasCommittedThen() {
     assertThat(
-            told(
+            steps(
                 About.NOTHING.withEntries(6, 7).withWhich(ServerInvariant.READS_ARE_CURRENT.word()),
                 new RaftEvent.Committed(1, "n2", List.of(ONE), List.of("n2", "n3")),
                 new RaftEvent.RequestedReadIndex(2, "n1", "n2", 5),
@@ -116,7 +113,7 @@ class RaftStepsTest {
   @Test
   void entriesThatRevokeALock() {
     assertThat(
-            told(
+            steps(
                 About.NOTHING.withValue("k/4", Json.NULL).withValue("lease 7", Json.NULL),
                 new RaftEvent.Appended(1, "n1", new LogEntry(8, 1, "n2/1/1", "k/4", null)),
                 new RaftEvent.Appended(2, "n1", new LogEntry(9, 1, "n2/1/2", "lease 7", null)),
@@ -129,7 +126,7 @@ class RaftStepsTest {
   @Test
   void anEntryAppliedTwice() {
     assertThat(
-            told(
+            steps(
                 About.NOTHING,
                 new IncarnationEvent.Applied(1, "n1", ONE, false),
                 new IncarnationEvent.Applied(2, "n2", ONE, false),
@@ -142,7 +139,7 @@ class RaftStepsTest {
   @Test
   void aVoteForAnOlderLog() {
     assertThat(
-            told(
+            steps(
                 About.NOTHING,
                 new RaftEvent.Voted(1, "n1", 2, "n2", new LogEnd(1, 7), new LogEnd(1, 6))))
         .containsExactly(
@@ -152,7 +149,7 @@ class RaftStepsTest {
   @Test
   void snapshotsOnTheirWay() {
     assertThat(
-            told(
+            steps(
                 About.NOTHING,
                 new IncarnationEvent.SentSnapshot(1, "n1", "n2", 5),
                 new IncarnationEvent.SentSnapshot(2, "n1", "n2", 5),
@@ -169,7 +166,7 @@ class RaftStepsTest {
   @Test
   void aPartThatIsNotWhatItWas() {
     assertThat(
-            told(
+            steps(
                 About.NOTHING,
                 new IncarnationEvent.SentSnapshotChunk(1, "n1", "n2", 7, 5, 1, 111),
                 new IncarnationEvent.SentSnapshotChunk(2, "n1", "n2", 7, 5, 1, 111),
@@ -185,7 +182,7 @@ class RaftStepsTest {
   void aReusedIncarnationNumberMakesProposalsLookLikeDuplicates() {
     LogEntry other = new LogEntry(9, 2, "n1/1/1", "k", "2");
     assertThat(
-            told(
+            steps(
                 About.NOTHING.withWhich(ServerInvariant.SAME_CONTENTS.word()),
                 new IncarnationEvent.Recovered(1, "n1", 0, List.of(), 1),
                 new NodeEvent.Started(1, "n1", 1, false),
@@ -203,7 +200,7 @@ class RaftStepsTest {
     NodeEvent would = new RaftEvent.PreVoted(1, "n2", 2, "n1");
     NodeEvent vote = new RaftEvent.Voted(3, "n2", 2, "n1", new LogEnd(1, 7), new LogEnd(1, 7));
     assertThat(
-            told(
+            steps(
                 About.NOTHING,
                 would,
                 new RaftEvent.PreVoted(2, "n2", 2, "n3"),
@@ -218,7 +215,7 @@ class RaftStepsTest {
   void theFileThatLacksAVote() {
     NodeEvent vote = new RaftEvent.Voted(2, "n1", 2, "n3", new LogEnd(0, 0), new LogEnd(0, 0));
     assertThat(
-            told(
+            steps(
                 About.NOTHING.withWhich(ServerInvariant.PERSISTENT_STATE.word()).withNodes("n1"),
                 new IncarnationEvent.Synced(1, "n1", List.of("wal-1.log")),
                 vote,
@@ -238,7 +235,7 @@ class RaftStepsTest {
 
   @Test
   void showsTheEarlierWaiterForALock() {
-    NodeEventCollector nodes = new NodeEventCollector();
+    BundledNarrator nodes = new BundledNarrator();
     List.of(
             new LogEntry(1, 1, "n1/1/1", "lock/9", ""),
             new LogEntry(2, 1, "n1/1/2", "lock/4", ""),
@@ -259,7 +256,7 @@ class RaftStepsTest {
   void aRefusedProposalThatAnotherNodeHas() {
     IncarnationEvent handed =
         new IncarnationEvent.Forwarded(1, "n1", "n2", new LogEntry(0, 1, "n1/1/1", "k", "1"));
-    assertThat(told(ObjectAnomaly.ABORTED_READ, About.NOTHING, handed, handed))
+    assertThat(steps(ObjectAnomaly.ABORTED_READ, About.NOTHING, handed, handed))
         .containsExactly(
             "ESSENTIAL n1 forwards a proposal (k = 1) to n2, which it believes to be the leader");
   }
@@ -267,7 +264,7 @@ class RaftStepsTest {
   @Test
   void aSnapshotThatWasTakenWhileTheNodeWroteItsOwn() {
     assertThat(
-            told(
+            steps(
                 About.NOTHING
                     .withWhich(ServerInvariant.REGULAR_SNAPSHOTS.word())
                     .withNodes("n2")
@@ -282,7 +279,8 @@ class RaftStepsTest {
   @Test
   void showsWhereANodeThrew() {
     assertThat(
-            told(About.NOTHING, new NodeEvent.Failed(1, "n1", new IllegalStateException("a hole"))))
+            steps(
+                About.NOTHING, new NodeEvent.Failed(1, "n1", new IllegalStateException("a hole"))))
         .singleElement()
         .asString()
         .startsWith(
@@ -291,19 +289,19 @@ class RaftStepsTest {
 
   @Test
   void filesLeftByAPowerCutOnANodeThatFailsToStart() {
-    List<String> told =
-        told(
+    List<String> steps =
+        steps(
             About.NOTHING,
             new MachineEvent.LostPower(1, "n2", List.of()),
             new MachineEvent.FaultChanged(2, "n1", "is cut off"),
             new MachineEvent.LostPower(3, "n1", List.of(new SurvivingFile("wal-1.log", 9, 20))),
             new NodeEvent.Failed(4, "n1", new IllegalStateException("a hole")));
-    assertThat(told)
+    assertThat(steps)
         .hasSize(3)
         .startsWith(
             "BACKGROUND n1 is cut off",
             "ESSENTIAL n1 loses power and its unsynced writes; remaining: wal-1.log with 9 of 20 bytes");
-    assertThat(told.getLast()).startsWith("ESSENTIAL n1 restarts and throws ");
+    assertThat(steps.getLast()).startsWith("ESSENTIAL n1 restarts and throws ");
   }
 
   @Test
@@ -317,8 +315,9 @@ class RaftStepsTest {
             List.of(
                 new RaftMessage.ReadIndexResponse(2, 1, 1),
                 new RaftMessage.VoteResponse(2, true, true)));
-    assertThat(told(About.NOTHING.withWhich(ServerInvariant.CHECK_QUORUM.word()), heard)).isEmpty();
-    assertThat(told(About.NOTHING.withWhich(ServerInvariant.VOTES_IF_IT_CAN.word()), heard))
+    assertThat(steps(About.NOTHING.withWhich(ServerInvariant.CHECK_QUORUM.word()), heard))
+        .isEmpty();
+    assertThat(steps(About.NOTHING.withWhich(ServerInvariant.VOTES_IF_IT_CAN.word()), heard))
         .containsExactly(
             "ESSENTIAL n1 receives from n2 a request for a pre-vote in term 3, with a log that ends with entry 5 of term 2; it replies with yes as its pre-vote for term 2");
   }
@@ -326,7 +325,7 @@ class RaftStepsTest {
   @Test
   void theMessageAtWhichANodeThrowsAndWhenALateOneWasSent() {
     Object request = new RaftMessage.VoteRequest(3, 5, 2, false);
-    NodeEventCollector nodes = new NodeEventCollector();
+    BundledNarrator nodes = new BundledNarrator();
     nodes.onEvent(new NodeEvent.Sent(1, "n2", "n1", request, 40));
     nodes.onEvent(
         new IncarnationEvent.FailedOnMessage(2_000_000_000, "n1", "n2", request, List.of()));
@@ -336,10 +335,8 @@ class RaftStepsTest {
 
     assertThat(
             nodes.steps(
-                new HistoryBuilder().build(),
-                new Subject(finding, List.of(), Set.of()),
-                0,
-                2_000_000_000))
+                new StorySubject(
+                    new HistoryBuilder().build(), finding, List.of(), 0, 2_000_000_000)))
         .extracting(step -> step.nanos() + " " + step.text().split(" a request| in ", -1)[0])
         .containsExactly(
             "1 n2 sends n1",
@@ -354,11 +351,11 @@ class RaftStepsTest {
       new RaftEvent.SelfRemovalRequested(2, "n1"),
       new IncarnationEvent.ProposedLeaseExpiry(3, "n1", 7)
     };
-    assertThat(told(About.NOTHING, events)).isEmpty();
-    assertThat(told(About.NOTHING.withWhich(ServerInvariant.TAKES_PROPOSALS.word()), events))
+    assertThat(steps(About.NOTHING, events)).isEmpty();
+    assertThat(steps(About.NOTHING.withWhich(ServerInvariant.TAKES_PROPOSALS.word()), events))
         .containsExactly(
             "TURNING_POINT n1 is asked to remove itself, and must transfer its leadership first");
-    assertThat(told(About.NOTHING.withWhich(ServerInvariant.LEASES_END.word()), events))
+    assertThat(steps(About.NOTHING.withWhich(ServerInvariant.LEASES_END.word()), events))
         .containsExactly("TURNING_POINT n1 proposes to expire lease 7");
   }
 
@@ -366,7 +363,7 @@ class RaftStepsTest {
   void showsEachMembershipOnlyOnce() {
     LogEntry change = new LogEntry(8, 1, "n2/1/1", LogEntry.MEMBERS, "n1, n2");
     assertThat(
-            told(
+            steps(
                 About.NOTHING,
                 new RaftEvent.Appended(1, "n1", change),
                 new RaftEvent.Appended(2, "n2", change),
@@ -379,7 +376,7 @@ class RaftStepsTest {
   @Test
   void aReadThatReusesARequestNumberAfterARestart() {
     assertThat(
-            told(
+            steps(
                 About.NOTHING,
                 new NodeEvent.Started(1, "n2", 1, false),
                 new RaftEvent.RequestedReadIndex(2, "n2", "n1", 7),
@@ -398,8 +395,8 @@ class RaftStepsTest {
       new IncarnationEvent.Applied(2, "n1", compaction(9, "6"), false),
       new IncarnationEvent.Applied(3, "n2", compaction(4, "3"), false)
     };
-    assertThat(told(About.NOTHING, events)).isEmpty();
-    assertThat(told(About.NOTHING.withRevisions(6), events))
+    assertThat(steps(About.NOTHING, events)).isEmpty();
+    assertThat(steps(About.NOTHING.withRevisions(6), events))
         .containsExactly(
             "ESSENTIAL n1 applies entry 9 of term 1 (oldest revision = 6) and discards older revisions");
   }
