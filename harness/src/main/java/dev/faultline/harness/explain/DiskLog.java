@@ -1,6 +1,6 @@
 package dev.faultline.harness.explain;
 
-import dev.faultline.harness.explain.wire.ByteText;
+import dev.faultline.harness.ByteText;
 import dev.faultline.harness.simulation.MachineEvent;
 import dev.faultline.harness.simulation.TraceEvent;
 import dev.faultline.harness.simulation.TraceEvent.ByteRange;

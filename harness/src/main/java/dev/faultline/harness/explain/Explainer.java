@@ -4,9 +4,11 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.logs.LogsChecker;
+import dev.faultline.harness.ByteText;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
-import dev.faultline.harness.explain.wire.ByteText;
+import dev.faultline.harness.Plugins;
+import dev.faultline.harness.explain.wire.MessageDecoders;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.FindingShrinker;
@@ -32,6 +34,7 @@ import dev.faultline.results.page.RunPage;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -243,7 +246,13 @@ public final class Explainer {
               .formatted(NumberText.seconds(capture.lastNanos())));
     }
     List<CapturedConnection> connections = CapturedConnection.allIn(capture.entries());
-    MessageLog messages = new MessageLog(capture.entries(), connections, replay.history());
+    MessageLog messages;
+    try (URLClassLoader plugins =
+        Plugins.loader(replay.candidate().scenario().cluster().plugins())) {
+      MessageDecoders decoders = MessageDecoders.load(plugins);
+      messages = new MessageLog(capture.entries(), connections, replay.history(), decoders);
+      notes.addAll(decoders.failures());
+    }
     DiskLog disk = new DiskLog(capture.entries());
     JsonFiles.write(files.messages(), new Message.File(Explanation.VERSION, messages.messages()));
     names.add(files.messages().getFileName().toString());

@@ -2,9 +2,10 @@ package dev.faultline.harness.explain;
 
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.harness.ByteText;
 import dev.faultline.harness.explain.CapturedConnection.Direction;
 import dev.faultline.harness.explain.CapturedConnection.Segment;
-import dev.faultline.harness.explain.wire.ByteText;
+import dev.faultline.harness.explain.wire.MessageDecoders;
 import dev.faultline.harness.explain.wire.WireDecoder;
 import dev.faultline.harness.explain.wire.WireMessage;
 import dev.faultline.harness.simulation.TraceEvent;
@@ -48,8 +49,12 @@ final class MessageLog {
   private final List<Item> items = new ArrayList<>();
 
   /** Decodes the traffic of unmodified servers, or else lists that of in-process nodes. */
-  MessageLog(List<Capture.Entry> entries, List<CapturedConnection> connections, History history) {
-    connections.forEach(this::addConnection);
+  MessageLog(
+      List<Capture.Entry> entries,
+      List<CapturedConnection> connections,
+      History history,
+      MessageDecoders decoders) {
+    connections.forEach(connection -> addConnection(connection, decoders));
     if (connections.isEmpty()) {
       addInProcess(entries);
       addOperations(history);
@@ -81,9 +86,10 @@ final class MessageLog {
     return call.order < items.get(message.id()).order;
   }
 
-  private void addConnection(CapturedConnection connection) {
+  private void addConnection(CapturedConnection connection, MessageDecoders decoders) {
     WireDecoder.Connection decoded =
-        WireDecoder.decode(connection.fromClient().bytes(), connection.fromServer().bytes());
+        WireDecoder.decode(
+            connection.fromClient().bytes(), connection.fromServer().bytes(), decoders);
     addDirection(connection, connection.fromClient(), decoded.fromClient());
     addDirection(connection, connection.fromServer(), decoded.fromServer());
   }
@@ -91,7 +97,7 @@ final class MessageLog {
   private void addDirection(
       CapturedConnection connection, Direction direction, WireDecoder.Direction decoded) {
     for (WireMessage message : decoded.messages()) {
-      add(direction, message, ((long) connection.number() << Integer.SIZE) + message.exchange());
+      add(connection, direction, message);
     }
     // In an unknown protocol, each write counts as a message.
     for (Map.Entry<Integer, Segment> each :
@@ -99,13 +105,17 @@ final class MessageLog {
       byte[] data = each.getValue().data;
       String text = NumberText.count(data.length, "byte") + ": " + ByteText.of(data);
       add(
+          connection,
           direction,
-          new WireMessage(each.getKey(), data.length, 0, "", text),
-          -connection.number());
+          new WireMessage(each.getKey(), data.length, WireMessage.UNPAIRED, "", text));
     }
   }
 
-  private void add(Direction direction, WireMessage wire, long exchange) {
+  private void add(CapturedConnection connection, Direction direction, WireMessage wire) {
+    long exchange =
+        wire.exchange() == WireMessage.UNPAIRED
+            ? -connection.number()
+            : ((long) connection.number() << Integer.SIZE) + wire.exchange();
     Segment last = Objects.requireNonNull(direction.segments.ceilingEntry(wire.end())).getValue();
     Message message =
         new Message(

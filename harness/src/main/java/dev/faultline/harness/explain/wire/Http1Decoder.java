@@ -1,5 +1,7 @@
 package dev.faultline.harness.explain.wire;
 
+import dev.faultline.harness.ByteText;
+import dev.faultline.harness.system.MessageDecoder;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,8 +38,8 @@ final class Http1Decoder extends WireDecoder {
   /** The offset of the next line. It becomes the position once a message is complete. */
   private int cursor;
 
-  Http1Decoder(byte[] data, @Nullable Http1Decoder client) {
-    super(data);
+  Http1Decoder(byte[] data, @Nullable Http1Decoder client, MessageDecoders decoders) {
+    super(data, decoders);
     this.client = client;
   }
 
@@ -129,13 +132,13 @@ final class Http1Decoder extends WireDecoder {
    * Adds a request or a response. Each further chunk of its body is a message of its own, because a
    * streamed body can last for the whole run.
    *
-   * @param target the target of the request, which identifies bodies that hold Raft messages
+   * @param target the target of the request; empty if the body is not offered to the systems'
+   *     decoders
    */
   private void addMessages(String type, String details, String target, List<Chunk> body) {
     int start = position;
     position = cursor;
-    boolean isRaftStream = client != null && EtcdRaftDecoder.isStream(target);
-    if (EtcdRaftDecoder.accepts(target) && (addRaftMessages(target, body) || isRaftStream)) {
+    if (!target.isEmpty() && addDecodedBody(target, body)) {
       return;
     }
     Chunk first = body.isEmpty() ? new Chunk(cursor, cursor) : body.getFirst();
@@ -150,20 +153,21 @@ final class Http1Decoder extends WireDecoder {
         .replaceFirst("(\\\\r)?\\\\n$", "");
   }
 
-  /** Adds the Raft messages in a body, and returns whether there were any. */
-  private boolean addRaftMessages(String target, List<Chunk> body) {
+  /** Adds the messages in a body, and returns whether a decoder recognized it. */
+  private boolean addDecodedBody(String target, List<Chunk> body) {
     ByteArrayOutputStream joined = new ByteArrayOutputStream();
     NavigableMap<Integer, Chunk> byOffset = new TreeMap<>();
     for (Chunk chunk : body) {
       byOffset.put(joined.size(), chunk);
       joined.write(data, chunk.from, chunk.to - chunk.from);
     }
-    List<WireMessage> messages = EtcdRaftDecoder.decode(target, joined.toByteArray());
-    for (WireMessage message : messages) {
+    Optional<List<MessageDecoder.Decoded>> messages =
+        decoders.decodeHttpBody(target, client == null, joined.toByteArray());
+    for (MessageDecoder.Decoded message : messages.orElse(List.of())) {
       var last = Objects.requireNonNull(byOffset.floorEntry(message.end() - 1));
       int end = last.getValue().from + message.end() - last.getKey();
-      add(end, message.sizeBytes(), exchange, message.type(), message.text());
+      add(end, message.sizeBytes(), exchange, message.type(), message.details());
     }
-    return !messages.isEmpty();
+    return messages.isPresent();
   }
 }

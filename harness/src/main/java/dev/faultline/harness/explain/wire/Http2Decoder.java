@@ -1,6 +1,7 @@
 package dev.faultline.harness.explain.wire;
 
 import com.google.common.primitives.Bytes;
+import dev.faultline.harness.ByteText;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -53,8 +54,8 @@ final class Http2Decoder extends WireDecoder {
 
   private byte[] headerBlock = new byte[0];
 
-  Http2Decoder(byte[] data, @Nullable Http2Decoder client) {
-    super(data);
+  Http2Decoder(byte[] data, @Nullable Http2Decoder client, MessageDecoders decoders) {
+    super(data, decoders);
     this.client = client;
     this.grpcPaths = client == null ? new LinkedHashMap<>() : client.grpcPaths;
     this.position = client == null ? PREFACE.length : 0;
@@ -158,7 +159,7 @@ final class Http2Decoder extends WireDecoder {
           length,
           stream,
           methodName(stream) + (client == null ? "" : " response"),
-          ProtobufText.ofCall(path, client == null, message));
+          decoders.decodeGrpcMessage(path, client == null, message));
     }
     unfinished.put(stream, Arrays.copyOfRange(bytes.array(), bytes.position(), bytes.limit()));
   }

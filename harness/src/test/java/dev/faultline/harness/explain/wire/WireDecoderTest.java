@@ -9,6 +9,9 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
+import dev.faultline.harness.ByteText;
+import dev.faultline.harness.Plugins;
+import dev.faultline.harness.system.MessageDecoder;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.ResponseHeader;
@@ -20,10 +23,18 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersEncoder;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class WireDecoderTest {
 
@@ -50,9 +61,87 @@ class WireDecoderTest {
   private static final byte[] STREAM_REQUEST =
       bytes("GET /raft/stream/msgapp/8e9e05c52164694d HTTP/1.1\r\n\r\n");
 
+  private MessageDecoders decoders = MessageDecoders.load(getClass().getClassLoader());
+
+  /** Decodes lines that start with an exclamation mark, and one gRPC method. */
+  public static final class LineDecoder implements MessageDecoder {
+    @Override
+    public Optional<List<Decoded>> decodeStream(boolean isFromClient, byte[] data) {
+      return Optional.of(
+              Pattern.compile("\\G!(.*)\n")
+                  .matcher(new String(data, ISO_8859_1))
+                  .results()
+                  .map(line ->
+                      new Decoded(
+                          line.end(),
+                          line.group().length(),
+                          isFromClient ? "Command" : "Reply",
+                          line.group(1)))
+                  .toList())
+          .filter(lines -> !lines.isEmpty());
+    }
+
+    @Override
+    public Optional<List<Decoded>> decodeHttpBody(String target, boolean isRequest, byte[] body) {
+      return target.equals("/lines") ? decodeStream(isRequest, body) : Optional.empty();
+    }
+
+    @Override
+    public Optional<String> decodeGrpcMessage(String path, boolean isRequest, byte[] message) {
+      return path.equals("/example.Store/Set")
+          ? Optional.of("size=" + message.length)
+          : Optional.empty();
+    }
+  }
+
+  private WireDecoder.Connection decode(byte[] fromClient, byte[] fromServer) {
+    return WireDecoder.decode(fromClient, fromServer, decoders);
+  }
+
+  @Test
+  void aPluginDecodesItsOwnProtocols(@TempDir Path directory) throws Exception {
+    Path jar = directory.resolve("plugin.jar");
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
+      zip.putNextEntry(new ZipEntry("META-INF/services/" + MessageDecoder.class.getName()));
+      zip.write(bytes(LineDecoder.class.getName()));
+    }
+    try (URLClassLoader plugins = Plugins.loader(List.of(jar))) {
+      decoders = MessageDecoders.load(plugins);
+
+      WireDecoder.Connection stream = decode(bytes("!get a\n!incomplete"), bytes("!7\n"));
+      assertThat(texts(stream.fromClient())).containsExactly("-1 Command get a");
+      assertThat(stream.fromClient().decodedBytes()).isEqualTo(7);
+      assertThat(texts(stream.fromServer())).containsExactly("-1 Reply 7");
+      byte[] post = bytes("POST /lines HTTP/1.1\r\nContent-Length: 6\r\n\r\n!a\n!b\n");
+      assertThat(texts(decode(post, bytes()).fromClient()))
+          .containsExactly("0 Command a", "0 Command b");
+      assertThat(texts(decode(grpcRequests(), bytes()).fromClient()))
+          .containsExactly("1 Put key: \"k\" value: \"v\"", "3 Set size=6");
+    }
+  }
+
+  @Test
+  void aFaultyDecoderIsReportedOnceAndTheNextIsUsed() {
+    MessageDecoder faulty =
+        new MessageDecoder() {
+          @Override
+          public Optional<List<Decoded>> decodeStream(boolean isFromClient, byte[] data) {
+            return Optional.of(List.of(new Decoded(data.length + 1, 1, "TooLong", "")));
+          }
+        };
+    decoders = new MessageDecoders(List.of(faulty, new LineDecoder()));
+
+    assertThat(texts(decode(bytes("!a\n"), bytes("!b\n")).fromServer()))
+        .containsExactly("-1 Reply b");
+    assertThat(decoders.failures())
+        .singleElement()
+        .asString()
+        .endsWith("a message ends at offset 4, but must end between 1 and 3");
+  }
+
   @Test
   void pairsHttpResponsesWithTheirRequests() {
-    WireDecoder.Connection decoded = WireDecoder.decode(REQUESTS, RESPONSES);
+    WireDecoder.Connection decoded = decode(REQUESTS, RESPONSES);
 
     assertThat(texts(decoded.fromClient()))
         .containsExactly("0 PUT /kv/a 17", "1 HEAD /kv/a", "2 GET /kv/a");
@@ -70,7 +159,7 @@ class WireDecoderTest {
   void decodesRaftMessagesThatSpanChunks() {
     byte[] response = raftStream();
 
-    WireDecoder.Direction decoded = WireDecoder.decode(STREAM_REQUEST, response).fromServer();
+    WireDecoder.Direction decoded = decode(STREAM_REQUEST, response).fromServer();
 
     assertThat(texts(decoded))
         .containsExactly(
@@ -81,7 +170,7 @@ class WireDecoderTest {
 
   @Test
   void decodesGrpcCallsWithTheFieldNamesOfEtcd() throws Http2Exception {
-    WireDecoder.Connection decoded = WireDecoder.decode(grpcRequests(), grpcResponses());
+    WireDecoder.Connection decoded = decode(grpcRequests(), grpcResponses());
 
     assertThat(texts(decoded.fromClient()))
         .containsExactly("1 Put key: \"k\" value: \"v\"", "3 Set 1: \"k\" 2: \"v\"");
@@ -94,7 +183,7 @@ class WireDecoderTest {
   void leavesAnUnknownProtocolUndecoded() {
     byte[] command = bytes("*1\r\n$4\r\nPING\r\n\0\0\0\0\377");
 
-    WireDecoder.Connection decoded = WireDecoder.decode(command, bytes("+PONG\r\n"));
+    WireDecoder.Connection decoded = decode(command, bytes("+PONG\r\n"));
 
     assertThat(decoded.fromClient().decodedBytes()).isZero();
     assertThat(decoded.fromServer().decodedBytes()).isZero();
@@ -113,13 +202,14 @@ class WireDecoderTest {
       byte[] client = damage(samples.get(i % 3).getFirst(), random);
       byte[] server = damage(samples.get(i % 3).getLast(), random);
 
-      WireDecoder.Connection decoded = WireDecoder.decode(client, server);
+      WireDecoder.Connection decoded = decode(client, server);
 
       assertThat(decoded.fromClient().messages())
           .allMatch(message -> message.end() > 0 && message.end() <= client.length);
       assertThat(decoded.fromServer().messages())
           .allMatch(message -> message.end() > 0 && message.end() <= server.length);
     }
+    assertThat(decoders.failures()).isEmpty();
   }
 
   private static byte[] damage(byte[] data, Random random) {

@@ -1,45 +1,30 @@
-package dev.faultline.harness.explain.wire;
+package dev.faultline.harness.system.etcd;
 
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.MethodDescriptor;
-import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnknownFieldSet;
+import dev.faultline.harness.ByteText;
 import io.etcd.jetcd.api.PutRequest;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Formats protocol buffers in their text format. The fields of etcd's API have their names, and
- * those of other messages their numbers.
- */
-final class ProtobufText {
+/** Formats the messages of etcd's API in the text format of protocol buffers. */
+final class ApiMessageText {
 
   /** Fields of etcd's response header that only identify the cluster and the sender. */
   private static final Pattern IDENTIFIERS = Pattern.compile("(cluster|member)_id: \\d+ ");
 
-  private ProtobufText() {}
-
-  /** Formats a request or a response of the gRPC method at {@code path}. */
-  static String ofCall(String path, boolean isRequest, byte[] message) {
-    for (ServiceDescriptor service : PutRequest.getDescriptor().getFile().getServices()) {
-      for (MethodDescriptor method : service.getMethods()) {
-        if (path.equals("/" + service.getFullName() + "/" + method.getName())) {
-          return of(isRequest ? method.getInputType() : method.getOutputType(), message);
-        }
-      }
-    }
-    return of(null, message);
-  }
+  private ApiMessageText() {}
 
   /** Formats a message of etcd's API whose type is named {@code type}. */
-  static String ofEtcd(String type, byte[] message) {
+  static String of(String type, byte[] message) {
     return of(PutRequest.getDescriptor().getFile().findMessageTypeByName(type), message);
   }
 
-  private static String of(@Nullable Descriptor type, byte[] message) {
+  /** Formats a message. If its type is unknown, the fields are shown by number. */
+  static String of(@Nullable Descriptor type, byte[] message) {
     try {
       TextFormat.Printer printer = TextFormat.printer();
       String text =

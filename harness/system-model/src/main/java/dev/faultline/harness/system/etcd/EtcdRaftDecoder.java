@@ -1,8 +1,10 @@
-package dev.faultline.harness.explain.wire;
+package dev.faultline.harness.system.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
+import dev.faultline.harness.ByteText;
+import dev.faultline.harness.system.MessageDecoder.Decoded;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -60,7 +62,7 @@ final class EtcdRaftDecoder {
   private static final int ENTRIES_ONLY = 1;
 
   private final ByteBuffer body;
-  private final List<WireMessage> messages = new ArrayList<>();
+  private final List<Decoded> messages = new ArrayList<>();
 
   /** The offset of the current frame. */
   private int start;
@@ -79,11 +81,8 @@ final class EtcdRaftDecoder {
     return target.startsWith("/raft/stream/");
   }
 
-  /**
-   * Returns the complete messages in a body, with offsets in that body. Their texts do not repeat
-   * their types.
-   */
-  static List<WireMessage> decode(String target, byte[] body) {
+  /** Returns the complete messages in a body, with offsets in that body. */
+  static List<Decoded> decode(String target, byte[] body) {
     EtcdRaftDecoder decoder = new EtcdRaftDecoder(body);
     try {
       decoder.decode(target);
@@ -156,7 +155,7 @@ final class EtcdRaftDecoder {
   }
 
   private void add(String type, String details) {
-    messages.add(new WireMessage(body.position(), body.position() - start, 0, type, details));
+    messages.add(new Decoded(body.position(), body.position() - start, type, details));
   }
 
   private static void addNonZero(StringJoiner text, String name, long value) {
@@ -186,7 +185,7 @@ final class EtcdRaftDecoder {
       for (int i = 0; i < REQUESTS.size(); i++) {
         byte[] fields = bytes(request, FIRST_REQUEST_FIELD + i).toByteArray();
         if (fields.length > 0) {
-          return REQUESTS.get(i) + " " + ProtobufText.ofEtcd(REQUESTS.get(i) + "Request", fields);
+          return REQUESTS.get(i) + " " + ApiMessageText.of(REQUESTS.get(i) + "Request", fields);
         }
       }
     } catch (InvalidProtocolBufferException unused) {

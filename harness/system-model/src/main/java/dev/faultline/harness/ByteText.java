@@ -1,4 +1,4 @@
-package dev.faultline.harness.explain.wire;
+package dev.faultline.harness;
 
 import java.util.HexFormat;
 
