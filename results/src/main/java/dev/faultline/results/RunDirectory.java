@@ -135,6 +135,16 @@ public record RunDirectory(Path path) {
     return path.resolve("checksums.txt");
   }
 
+  /** Returns the path of the record of where the run was made. */
+  public Path originJson() {
+    return path.resolve("origin.json");
+  }
+
+  /** Returns the path of the record of what a simulated run used of its host. */
+  public Path hostJson() {
+    return path.resolve("host.json");
+  }
+
   public Path historyNdjson() {
     return path.resolve(HISTORY);
   }

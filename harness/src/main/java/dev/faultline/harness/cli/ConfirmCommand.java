@@ -12,6 +12,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.shrink.StoredFinding;
 import dev.faultline.harness.vary.Tally;
 import dev.faultline.nemeses.SitePattern;
@@ -146,6 +147,11 @@ final class ConfirmCommand extends FaultlineCommand {
     StoredFinding finding =
         StoredFinding.read(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
     RunDirectory original = finding.report().directory();
+    if (StoredScenario.lacksSystemFile(finding.candidate().options())) {
+      // The checksums will show whether this file also describes the old build.
+      finding = StoredFinding.read(original.path(), system);
+      StoredScenario.requireSystemFile(finding.candidate().options());
+    }
     GivenOptions recorded = finding.candidate().options();
     GivenOptions newOptions = recorded.overlaidWith(GivenOptions.ofOptions(changes()));
     if (finding.isSimulated()

@@ -2,6 +2,7 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.explain.Explainer;
+import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.shrink.StoredFinding;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
@@ -13,6 +14,7 @@ import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -50,6 +52,12 @@ final class ExplainCommand extends FaultlineCommand {
   boolean noShrink;
 
   @Option(
+      names = "--system",
+      paramLabel = "FILE",
+      description = "The run's system file, if it has moved and is not found.")
+  @Nullable String system;
+
+  @Option(
       names = "--out",
       paramLabel = "DIR",
       description =
@@ -62,7 +70,10 @@ final class ExplainCommand extends FaultlineCommand {
   @Override
   public Integer call() throws IOException, EnvironmentException {
     Duration limit = parseOption("--time-limit", timeLimit, HumanDuration::parse);
-    StoredFinding finding = StoredFinding.read(ShrinkCommand.failingRun(run, out));
+    StoredFinding finding = StoredFinding.read(ShrinkCommand.failingRun(run, out), system);
+    if (finding.isSimulated()) {
+      StoredScenario.requireSystemFile(finding.candidate().options());
+    }
     if (finding.isSimulated() && PatchedJvmCommand.isNeededFor(finding.scenario())) {
       return PatchedJvmCommand.run(spec);
     }

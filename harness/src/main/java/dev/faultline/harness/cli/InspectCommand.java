@@ -12,6 +12,7 @@ import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.RunDirectory;
@@ -30,6 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -65,6 +67,12 @@ final class InspectCommand extends FaultlineCommand {
   String at = "";
 
   @Option(
+      names = "--system",
+      paramLabel = "FILE",
+      description = "The run's system file, if it has moved and is not found.")
+  @Nullable String system;
+
+  @Option(
       names = "--out",
       paramLabel = "DIR",
       description = "Directory in which 'latest' is looked up. Default: results/runs.")
@@ -77,7 +85,8 @@ final class InspectCommand extends FaultlineCommand {
     Duration time = parseOption("--at", at, HumanDuration::parse);
     RunDirectory directory =
         RunDirectory.open(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
-    GivenOptions options = GivenOptions.read(directory.scenarioYaml());
+    GivenOptions options = StoredScenario.read(directory, system);
+    StoredScenario.requireSystemFile(options);
     Scenario scenario =
         Scenario.resolve(
             options.overlaidWith(

@@ -10,6 +10,7 @@ import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.StoredScenario;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -69,6 +70,7 @@ final class RunCommand extends FaultlineCommand {
   public Integer call() throws IOException, EnvironmentException {
     var given = ScenarioOptions.commandLine(spec);
     GivenOptions all = ScenarioOptions.load(given, options.file);
+    StoredScenario.requireSystemFile(all);
     Scenario scenario = Scenario.resolve(all);
     events.check(this, scenario);
     List<String> reproduceCommands =

@@ -2,6 +2,7 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.shrink.FindingShrinker;
 import dev.faultline.harness.shrink.FindingShrinker.MinimizedFinding;
 import dev.faultline.harness.shrink.StoredFinding;
@@ -65,6 +66,12 @@ final class ShrinkCommand extends FaultlineCommand {
   int tries = 3;
 
   @Option(
+      names = "--system",
+      paramLabel = "FILE",
+      description = "The run's system file, if it has moved and is not found.")
+  @Nullable String system;
+
+  @Option(
       names = "--out",
       paramLabel = "DIR",
       description =
@@ -104,7 +111,8 @@ final class ShrinkCommand extends FaultlineCommand {
     if (tries < 1) {
       throw usageError("--tries must be at least 1");
     }
-    StoredFinding finding = StoredFinding.read(failingRun(run, out));
+    StoredFinding finding = StoredFinding.read(failingRun(run, out), system);
+    StoredScenario.requireSystemFile(finding.candidate().options());
     boolean simulated = finding.isSimulated();
     if (simulated && PatchedJvmCommand.isNeededFor(finding.scenario())) {
       return PatchedJvmCommand.run(spec);

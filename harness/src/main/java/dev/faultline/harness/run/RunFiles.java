@@ -18,6 +18,7 @@ import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.results.RunDirectory;
@@ -78,8 +79,9 @@ public record RunFiles(RunRequest request, RunListener listener) {
     try {
       RunDirectory directory =
           RunDirectory.prepare(request.runsDirectory(), request.scenario().name(), started);
-      Files.writeString(directory.scenarioYaml(), request.scenario().toYaml());
+      StoredScenario.write(request.scenario(), directory);
       Files.writeString(directory.planJson(), new PlanJson().write(request.plan()));
+
       return directory;
     } catch (IOException e) {
       throw new OutputDirectoryException("run", request.runsDirectory(), e);

@@ -105,7 +105,8 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options) {
   }
 
   /**
-   * Reads a scenario file.
+   * Reads a scenario file. In that of a stored run, the paths of files that have moved are
+   * replaced.
    *
    * @throws IOException if the file cannot be read
    * @throws UserError if it is not a valid scenario
@@ -117,7 +118,7 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options) {
           file.toString(),
           "the scenario file is empty; add keys to it, or omit -f to use the defaults");
     }
-    return given;
+    return StoredScenario.relocate(given, file);
   }
 
   private static GivenOptions of(YamlNode content, String description, Path file) {

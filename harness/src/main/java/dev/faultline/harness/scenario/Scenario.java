@@ -455,7 +455,7 @@ public record Scenario(
     return Stream.concat(lines, pluginLines).collect(Collectors.joining());
   }
 
-  private <T> String storedLine(ScenarioKey<T> key) {
+  <T> String storedLine(ScenarioKey<T> key) {
     return key.storedLine(get(key));
   }
 

@@ -11,13 +11,16 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.results.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The finding of a stored run, with the configuration needed to run it again. */
 public record StoredFinding(RunReport report, Candidate candidate) {
@@ -28,7 +31,14 @@ public record StoredFinding(RunReport report, Candidate candidate) {
    * @throws UserError if the run's verdict is not INVALID, or its files are invalid
    */
   public static StoredFinding read(Path directory) throws IOException {
-    RunReport report = Reanalysis.of(directory);
+    return read(directory, null);
+  }
+
+  /** Like {@link #read(Path)}, but {@code system} replaces the run's system unless it is null. */
+  public static StoredFinding read(Path directory, @Nullable String system) throws IOException {
+    RunDirectory run = RunDirectory.open(directory);
+    GivenOptions options = StoredScenario.read(run, system);
+    RunReport report = Reanalysis.of(run, Scenario.resolve(options), unused -> {});
     if (!(report.verdict() instanceof Verdict.Invalid)) {
       throw new UserError(
           report.directory().path().toString(),
@@ -36,7 +46,7 @@ public record StoredFinding(RunReport report, Candidate candidate) {
               + report.verdict().word()
               + "; only an INVALID run can be minimized or explained");
     }
-    GivenOptions options = GivenOptions.read(report.directory().scenarioYaml());
+
     FaultPlan plan = new PlanSource.InFile(report.directory().planJson()).plan();
     return new StoredFinding(report, new Candidate(options.with(FaultSettings.PLAN, ""), plan));
   }

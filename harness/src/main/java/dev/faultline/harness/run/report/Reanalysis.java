@@ -57,7 +57,12 @@ public final class Reanalysis {
   public static RunReport of(Path path, List<Path> plugins, Consumer<String> warnings)
       throws IOException {
     RunDirectory directory = RunDirectory.open(path);
-    Scenario scenario = scenario(directory.scenarioYaml(), plugins);
+    return of(directory, scenario(directory.scenarioYaml(), plugins), warnings);
+  }
+
+  /** Checks the run in {@code directory} again, given its {@code scenario}. */
+  public static RunReport of(RunDirectory directory, Scenario scenario, Consumer<String> warnings)
+      throws IOException {
     History history = HistoryReader.read(directory.historyNdjson());
     List<CheckResult> results;
     try (StoredRunChecker guarantee = StoredRunChecker.of(scenario, directory, warnings)) {

@@ -3,6 +3,7 @@ package dev.faultline.harness.run.setup;
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
+import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.ContainerImage;
@@ -57,7 +58,7 @@ public final class BuildFingerprint {
         }
       }
     }
-    files.forEach(file -> checksums.add(ProgramChecksums.checksum(file)));
+    files.forEach(file -> checksums.add(Checksums.of(file)));
     checksums.remove(""); // A directory, such as a cache that a test command has created.
     return Hashing.sha256().hashUnencodedChars(checksums.toString()).toString();
   }

@@ -6,6 +6,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.docker.Engine;
+import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.SystemOptions;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,7 +43,6 @@ import java.util.stream.Stream;
  */
 public record ProgramChecksums(SortedMap<String, String> byFile) {
 
-  private static final Pattern LINE = Pattern.compile("(?:# )?(\\p{XDigit}{64})  (.+)");
   private static final Pattern PATH_LIST = Pattern.compile("[=" + File.pathSeparator + "]");
   private static final String IMAGE_PREFIX = "image ";
   private static final int ID_DIGITS = 12;
@@ -93,7 +92,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
                 .forEach(argument -> files.addAll(filesIn(argument))));
     SortedMap<String, String> checksums = new TreeMap<>();
     for (Path file : files) {
-      String checksum = checksum(file);
+      String checksum = Checksums.of(file);
       if (!checksum.isEmpty()) {
         checksums.put(file.toAbsolutePath().normalize().toString(), checksum);
       }
@@ -148,29 +147,9 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     return files;
   }
 
-  /** Returns the checksum of {@code file}; empty unless it is a readable regular file. */
-  static String checksum(Path file) {
-    try {
-      return Files.isRegularFile(file)
-          ? MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString()
-          : "";
-    } catch (IOException unused) {
-      return "";
-    }
-  }
-
   /** Reads the checksums of a stored run. Runs of earlier releases have none. */
   public static ProgramChecksums read(RunDirectory run) throws IOException {
-    SortedMap<String, String> checksums = new TreeMap<>();
-    if (Files.isRegularFile(run.checksums())) {
-      for (String line : Files.readAllLines(run.checksums())) {
-        Matcher entry = LINE.matcher(line);
-        if (entry.matches()) {
-          checksums.put(entry.group(2), entry.group(1));
-        }
-      }
-    }
-    return new ProgramChecksums(checksums);
+    return new ProgramChecksums(Checksums.read(run.checksums()));
   }
 
   /** Stores the checksums in {@code run}, unless there are none. */

@@ -1,0 +1,149 @@
+package dev.faultline.harness.scenario;
+
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.results.RunDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the scenario of a run, and adapts it to the place where the run and its project are now.
+ */
+public final class StoredScenario {
+  /** The keys whose values are paths on this machine, if they are absolute. */
+  private static final List<ScenarioKey<?>> FILE_KEYS =
+      List.of(ClusterSettings.SYSTEM, ClusterSettings.PLUGIN, LoadSettings.COMMANDS);
+
+  /** The keys that may name a program, which is stored as the user wrote it. */
+  private static final List<ScenarioKey<?>> PROGRAM_KEYS =
+      List.of(ClusterSettings.PROGRAM, UpgradeSettings.UPGRADE_TO);
+
+  private static final Pattern PATH_IN_ARGUMENTS =
+      Pattern.compile("(?<![^\\s=:,])/[^\\s=:,*]*[^\\s=:,*/]");
+
+  private StoredScenario() {}
+
+  /** Stores {@code scenario} in {@code run}, with the origin that its paths refer to. */
+  public static void write(Scenario scenario, RunDirectory run) throws IOException {
+    StringBuilder yaml = new StringBuilder(scenario.toYaml());
+    for (ScenarioKey<?> key :
+        GivenOptions.NONE.withDefaultsOf(scenario.system()).options().keySet()) {
+      if (!Scenario.isPluginKey(key) && scenario.storedLine(key).isEmpty()) {
+        yaml.append(key.storedName())
+            .append(": ''\n"); // Otherwise the system's default would apply again.
+      }
+    }
+    Files.writeString(run.scenarioYaml(), yaml);
+    RunOrigin.write(run);
+  }
+
+  /**
+   * Returns {@code options} with present paths if {@code file} is a run's scenario, and otherwise
+   * unchanged.
+   */
+  static GivenOptions relocate(GivenOptions options, Path file) throws IOException {
+    RunDirectory run = new RunDirectory(file.toAbsolutePath().resolveSibling(""));
+    if (!run.scenarioYaml().equals(file.toAbsolutePath())
+        || !Files.exists(run.planJson())
+        || !(Files.exists(run.originJson()) || Files.exists(run.historyNdjson()))) {
+      return options;
+    }
+    MovedFiles files = new MovedFiles(run);
+    UnaryOperator<String> find = path -> files.find(Path.of(path)).map(Path::toString).orElse(path);
+    UnaryOperator<String> findInProject =
+        path -> files.wasInProject(Path.of(path)) ? find.apply(path) : path;
+    Map<ScenarioKey<?>, GivenOptions.RawValue> values = new LinkedHashMap<>(options.options());
+    replace(values, FILE_KEYS, text -> text.startsWith("/") ? find.apply(text) : text);
+    replace(values, List.of(HostSettings.SSH_CONFIG), findInProject);
+    String plan = run.planJson().toRealPath().toString(); // The link 'latest' is about to move.
+    replace(values, List.of(FaultSettings.PLAN), text -> text.startsWith("{") ? text : plan);
+    ClusterKind cluster = ClusterSettings.CLUSTER.read(options);
+    if (cluster == ClusterKind.PROCESS || cluster == ClusterKind.SIMULATED) {
+      replace(values, PROGRAM_KEYS, text -> text.contains("/") ? find.apply(text) : text);
+    }
+    if (cluster == ClusterKind.SIMULATED) { // A real process might write to what an argument names.
+      replace(
+          values,
+          List.of(ClusterSettings.ARGUMENTS),
+          text ->
+              PATH_IN_ARGUMENTS
+                  .matcher(text)
+                  .replaceAll(path -> Matcher.quoteReplacement(findInProject.apply(path.group()))));
+    }
+    return new GivenOptions(values);
+  }
+
+  private static void replace(
+      Map<ScenarioKey<?>, GivenOptions.RawValue> values,
+      List<ScenarioKey<?>> keys,
+      UnaryOperator<String> replacement) {
+    for (ScenarioKey<?> key : keys) {
+      GivenOptions.RawValue value = values.get(key);
+      if (value != null && value.optional().isPresent()) {
+        values.put(
+            key,
+            new GivenOptions.RawValue(
+                value.parts().stream().map(replacement).toList(),
+                value.position(),
+                value.baseDirectory()));
+      }
+    }
+  }
+
+  /**
+   * Returns the options with which {@code run} is repeated.
+   *
+   * @param system the value of {@code --system}, which replaces the run's; null if it was not given
+   */
+  public static GivenOptions read(RunDirectory run, @Nullable String system) throws IOException {
+    GivenOptions options = GivenOptions.read(run.scenarioYaml());
+    return system == null ? options : options.with(ClusterSettings.SYSTEM, system);
+  }
+
+  /** Returns whether {@code options} name a system file that does not exist. */
+  public static boolean lacksSystemFile(GivenOptions options) {
+    String system = ClusterSettings.SYSTEM.read(options);
+    return SystemFile.isFilePath(system) && !Files.exists(Path.of(system));
+  }
+
+  /**
+   * Checks that the system file exists, if a stored run names it.
+   *
+   * @throws UserError if it does not
+   */
+  public static void requireSystemFile(GivenOptions options) {
+    if (lacksSystemFile(options) && !options.chosenKeys().contains(ClusterSettings.SYSTEM)) {
+      throw new UserError(
+          options.valueOrDefault(ClusterSettings.SYSTEM).position(),
+          "there is no file %s, and no copy of it near the run or the working directory; name the run's system file with --system"
+              .formatted(ClusterSettings.SYSTEM.read(options)));
+    }
+  }
+
+  /**
+   * Returns whether two scenarios differ at most in their names, plans, and the files that they
+   * use.
+   */
+  public static boolean hasSameSettings(Scenario stored, Scenario other) {
+    return settings(stored).equals(settings(other))
+        && stored.pluginOptions().equals(other.pluginOptions());
+  }
+
+  private static Map<String, Object> settings(Scenario scenario) {
+    Map<String, Object> settings = new LinkedHashMap<>(scenario.values());
+    Stream.of(FILE_KEYS, PROGRAM_KEYS, List.of(Scenario.NAME, FaultSettings.PLAN))
+        .flatMap(List::stream)
+        .forEach(key -> settings.remove(key.word()));
+    return settings;
+  }
+}
