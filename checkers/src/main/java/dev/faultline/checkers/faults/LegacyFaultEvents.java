@@ -1,10 +1,6 @@
 package dev.faultline.checkers.faults;
 
-import dev.faultline.checkers.history.Event;
-import dev.faultline.checkers.json.Json;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,21 +59,5 @@ public final class LegacyFaultEvents {
         !BUILT_IN.contains(kind),
         call.getFirst(),
         call.getLast());
-  }
-
-  /** Returns whether a replay has repeated a stored event, which may lack the attributes. */
-  public static boolean isReproducedBy(Event stored, Event replayed) {
-    if (!replayed.isNemesis()
-        || !(replayed.value() instanceof Json.Obj value)
-        || FaultAttributes.read(stored.value()).isPresent()) {
-      return stored.equals(replayed);
-    }
-    Map<String, Json> members = new LinkedHashMap<>(value.members());
-    FaultAttributes.read(value)
-        .ifPresent(added -> members.keySet().removeAll(added.members().keySet()));
-    return stored.isNemesis()
-        && stored.timeNanos() == replayed.timeNanos()
-        && stored.f().equals(replayed.f())
-        && stored.value().equals(new Json.Obj(members));
   }
 }

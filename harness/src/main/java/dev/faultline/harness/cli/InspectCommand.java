@@ -7,7 +7,8 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.Inspection;
-import dev.faultline.harness.run.setup.ReplayCheck;
+import dev.faultline.harness.run.replay.Divergence;
+import dev.faultline.harness.run.replay.ReplayCheck;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -106,17 +107,21 @@ final class InspectCommand extends FaultlineCommand {
       if (setup.request().needsPatchedJvm()) {
         return PatchedJvmCommand.run(spec);
       }
-      ReplayCheck.changedPrograms(directory, setup.request()).ifPresent(new RunOutput(err())::note);
+      ReplayCheck check = new ReplayCheck(directory, setup.request());
+      check.changedPrograms().ifPresent(new RunOutput(err())::note);
       Path target = createTarget(directory, time);
       CompletableFuture<Void> stopSignal = new CompletableFuture<>();
       try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(null))) {
-        return report(
+        Optional<Inspection> result =
             events.executeWithEventLog(
                 this,
                 setup.request(),
-                request -> Inspection.of(request, stored, time, target, stopSignal)),
-            time,
-            target);
+                request -> Inspection.of(request, stored, time, target, stopSignal));
+        Optional<Divergence> divergence = result.flatMap(Inspection::divergence);
+        if (divergence.isPresent()) {
+          new RunOutput(err()).note(check.explain(divergence.get()));
+        }
+        return report(result, time, target);
       }
     }
   }
@@ -150,8 +155,8 @@ final class InspectCommand extends FaultlineCommand {
                 new ResultScreen(
                     style,
                     unknown,
-                    "the replay differs from the stored run from %s on, so this is another run's state at %s; has the program changed?"
-                        .formatted(NumberText.seconds(first.toNanos()) + " s", instant)))
+                    "the replay differs from the stored run from %s on, so this is another run's state at %s"
+                        .formatted(NumberText.seconds(first.timeNanos()) + " s", instant)))
             .orElseGet(() ->
                 new ResultScreen(
                     style,

@@ -3,9 +3,9 @@ package dev.faultline.harness.cli;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.run.Run;
+import dev.faultline.harness.run.replay.ReplayCheck;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.IgnoredOptions;
-import dev.faultline.harness.run.setup.ReplayCheck;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -84,12 +85,13 @@ final class RunCommand extends FaultlineCommand {
       }
 
       remarks.addAll(setup.warnings());
-      ReplayCheck.warning(request, options.file).ifPresent(new RunOutput(err())::note);
-      return events.executeWithEventLog(this, request, watched -> run(watched, remarks));
+      Optional<ReplayCheck> replay = ReplayCheck.find(request, options.file);
+      replay.flatMap(ReplayCheck::changedPrograms).ifPresent(new RunOutput(err())::note);
+      return events.executeWithEventLog(this, request, watched -> run(watched, remarks, replay));
     }
   }
 
-  private int run(RunRequest request, List<String> remarks)
+  private int run(RunRequest request, List<String> remarks, Optional<ReplayCheck> replay)
       throws IOException, EnvironmentException {
     RunOutput screen = new RunOutput(err(), options.progress);
     if (!json && screen.mode() != ProgressMode.none) {
@@ -100,6 +102,7 @@ final class RunCommand extends FaultlineCommand {
     Run run = new Run(request, screen.listener());
     try (GracefulExit unused2 = new GracefulExit(run::interrupt)) {
       RunReport report = execute(run);
+      replay.ifPresent(check -> check.compare(report).forEach(screen::note));
       print(json ? RunOutput.json(report) : report.screen(screen.style()));
       return report.exitCode().status();
     }

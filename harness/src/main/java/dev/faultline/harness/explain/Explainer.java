@@ -9,6 +9,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Plugins;
 import dev.faultline.harness.explain.wire.MessageDecoders;
+import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.FindingShrinker;
@@ -223,11 +224,10 @@ public final class Explainer {
     if (replay.isEmpty()) {
       notes.add("The replay did not finish in time, " + missing + " Raise --time-limit.");
     }
-    Optional<Long> divergence = replay.flatMap(Replay::divergenceNanos);
-    divergence.ifPresent(nanos ->
-        notes.add(
-            "The replay differs from the stored run at %s s, %s A run repeats only with the same builds of the system and of Faultline, and if the files and directories that the system reads are unchanged."
-                .formatted(NumberText.seconds(nanos), missing)));
+    Optional<Divergence> divergence = replay.flatMap(Replay::divergence);
+    if (divergence.isPresent()) {
+      notes.add(finding.explain(divergence.get()) + " The replay is not used, " + missing);
+    }
     return divergence.isPresent() ? Optional.empty() : replay;
   }
 

@@ -9,6 +9,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.shrink.StoredFinding;
 import dev.faultline.harness.shrink.Violation;
@@ -27,7 +28,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -103,28 +103,12 @@ record Replay(
   }
 
   /**
-   * Returns the time of the first event of the stored run, up to its violation, that the replay
-   * does not repeat exactly; empty if there is none.
+   * Returns the first event of the stored run, up to its violation, that the replay does not repeat
+   * exactly; empty if there is none.
    */
-  Optional<Long> divergenceNanos() {
-    History stored = violation.history();
-    if (!NemesisEvents.clockIn(stored).equals(NemesisEvents.clockIn(history))) {
-      return Optional.of(0L); // The start-up took a different time.
-    }
-    for (int i = 0; i <= violation.lastEvent(); i++) {
-      boolean isSame =
-          i < history.size()
-              && stored.timeNanos(i) == history.timeNanos(i)
-              && stored.process(i) == history.process(i)
-              && stored.type(i) == history.type(i)
-              && stored.f(i).equals(history.f(i))
-              && Objects.equals(stored.key(i), history.key(i))
-              && (stored.process(i) < 0 || stored.value(i).equals(history.value(i)));
-      if (!isSame) {
-        return Optional.of(stored.timeNanos(i));
-      }
-    }
-    return Optional.empty();
+  Optional<Divergence> divergence() {
+    return Divergence.of(violation.history(), history)
+        .filter(first -> first.index() <= violation.lastEvent());
   }
 
   /**

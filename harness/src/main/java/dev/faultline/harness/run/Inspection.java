@@ -1,6 +1,5 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.checkers.faults.LegacyFaultEvents;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.harness.EnvironmentException;
@@ -8,6 +7,7 @@ import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.lifecycle.ClusterPhase;
 import dev.faultline.harness.run.lifecycle.Interruptions;
+import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.VirtualCluster;
@@ -18,20 +18,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /**
  * The state of a simulated run at one instant, which a replay has written to a directory.
  *
  * @param nodes what was written for each node
- * @param divergence the time of the first event in which the replay differs from the stored history
+ * @param divergence the first event in which the replay differs from the stored history
  */
-public record Inspection(List<Node> nodes, Optional<Duration> divergence) {
+public record Inspection(List<Node> nodes, Optional<Divergence> divergence) {
 
   /** One node. Its files are in {@code data}, and its threads in {@code stacks.txt}. */
   public record Node(String name, NodeCondition condition, NodeSnapshot snapshot) {}
@@ -61,7 +58,9 @@ public record Inspection(List<Node> nodes, Optional<Duration> divergence) {
           try {
             captured.complete(
                 new Inspection(
-                    snapshots(environment.cluster(), directory), divergence(stored, replayed, at)));
+                    snapshots(environment.cluster(), directory),
+                    Divergence.of(stored, replayed)
+                        .filter(first -> first.timeNanos() < at.toNanos())));
           } catch (IOException e) {
             captured.completeExceptionally(e);
           }
@@ -101,23 +100,6 @@ public record Inspection(List<Node> nodes, Optional<Duration> divergence) {
       nodes.add(new Node(name, cluster.processCondition(name), cluster.snapshot(name, folder)));
     }
     return nodes;
-  }
-
-  private static Optional<Duration> divergence(History stored, List<Event> replayed, Duration at) {
-    for (int i = 0; i < Math.max(stored.size(), replayed.size()); i++) {
-      Event expected = i < stored.size() ? stored.event(i) : null;
-      Event actual = i < replayed.size() ? replayed.get(i) : null;
-      if (expected == null
-          || actual == null
-          || !LegacyFaultEvents.isReproducedBy(expected, actual)) {
-        return Stream.of(expected, actual)
-            .filter(Objects::nonNull)
-            .map(event -> Duration.ofNanos(event.timeNanos()))
-            .min(Comparator.naturalOrder())
-            .filter(time -> time.compareTo(at) < 0);
-      }
-    }
-    return Optional.empty();
   }
 
   private void writeStacks(Path directory) throws IOException {

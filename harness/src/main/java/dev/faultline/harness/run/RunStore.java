@@ -3,6 +3,7 @@ package dev.faultline.harness.run;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.replay.HostInputs;
 import dev.faultline.harness.run.report.DeterminismWarning;
 import dev.faultline.harness.run.report.RunMetadata;
 import dev.faultline.harness.run.report.RunReport;
@@ -76,6 +77,9 @@ final class RunStore {
             run.cluster().nondeterminism());
     try {
       ProgramChecksums.of(request).write(directory);
+      if (request.simulator().isPresent()) {
+        HostInputs.of(request, run.cluster().hostFiles()).write(directory);
+      }
       report.store();
     } catch (IOException e) {
       report =

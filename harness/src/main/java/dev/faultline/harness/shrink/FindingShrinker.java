@@ -1,6 +1,7 @@
 package dev.faultline.harness.shrink;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.shrink.ShrinkSearch.Attempts;
 import dev.faultline.harness.story.Story;
@@ -49,7 +50,8 @@ public final class FindingShrinker {
    * @param out the directory in which the smallest run is stored
    * @param realClusterAttempts the number of runs on a real cluster before a candidate counts as
    *     not reproducing the finding
-   * @param progress receives a short description of the smallest reproducing run so far
+   * @param progress receives a short description of the smallest reproducing run so far, and a note
+   *     if the replay differs from the stored run
    */
   public FindingShrinker(
       StoredFinding finding,
@@ -79,6 +81,10 @@ public final class FindingShrinker {
     Optional<Reproduction> first =
         reproducer.reproduce(
             candidate, simulated ? INITIAL_ATTEMPTS : realClusterAttempts, Long.MAX_VALUE);
+    Optional<Divergence> divergence = reproducer.divergenceFrom(original.report().history());
+    if (divergence.isPresent()) {
+      progress.accept(original.explain(divergence.get()));
+    }
     if (first.isEmpty()) {
       original.restoreLatest(out);
       return Optional.empty();

@@ -1,8 +1,10 @@
 package dev.faultline.harness.shrink;
 
+import dev.faultline.checkers.history.History;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.Experiment;
 import dev.faultline.harness.vary.ExperimentRunner;
@@ -36,6 +38,9 @@ final class Reproducer {
   private final boolean simulated;
   private final ExperimentRunner runner;
   private long runs;
+
+  /** The history of the first run of the unchanged original; null until there is one. */
+  private @Nullable History replayed;
 
   /** The real time taken by the last run that reproduced the finding. */
   private long reproductionNanos;
@@ -125,6 +130,11 @@ final class Reproducer {
     return found.isPresent();
   }
 
+  /** Returns where the simulated replay of the original differed from {@code stored}, if it did. */
+  Optional<Divergence> divergenceFrom(History stored) {
+    return replayed == null ? Optional.empty() : Divergence.of(stored, replayed);
+  }
+
   /** Returns the number of runs that have been started. */
   long runs() {
     return runs;
@@ -181,6 +191,9 @@ final class Reproducer {
 
     @Override
     public void record(Variation variation, RunOutcome outcome) {
+      if (simulated && replayed == null && outcome.candidate().equals(original)) {
+        replayed = outcome.history();
+      }
       if (isWanted.test(outcome)) {
         found = Optional.of(outcome);
       }

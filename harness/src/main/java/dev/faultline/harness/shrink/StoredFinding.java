@@ -3,9 +3,10 @@ package dev.faultline.harness.shrink;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.run.replay.Divergence;
+import dev.faultline.harness.run.replay.ReplayCheck;
 import dev.faultline.harness.run.report.Reanalysis;
 import dev.faultline.harness.run.report.RunReport;
-import dev.faultline.harness.run.setup.ReplayCheck;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -66,7 +67,16 @@ public record StoredFinding(RunReport report, Candidate candidate) {
       return Optional.empty();
     }
     try (RunSetup setup = candidate.prepare(Path.of(""))) {
-      return ReplayCheck.changedPrograms(report.directory(), setup.request());
+      return new ReplayCheck(report.directory(), setup.request()).changedPrograms();
+    }
+  }
+
+  /**
+   * Returns sentences that say where a replay differs from the run, and which inputs have changed.
+   */
+  public String explain(Divergence divergence) throws IOException {
+    try (RunSetup setup = candidate.prepare(Path.of(""))) {
+      return new ReplayCheck(report.directory(), setup.request()).explain(divergence);
     }
   }
 

@@ -86,7 +86,7 @@ public final class NemesisEvents {
   /**
    * Returns the wall-clock reading in {@code event}; empty unless it was created by {@link #clock}.
    */
-  static Optional<WallClockAnchor> clockIn(Event event) {
+  public static Optional<WallClockAnchor> clockIn(Event event) {
     return event.isNemesis()
             && event.f().equals(CLOCK)
             && event.value() instanceof Json.Obj(Map<String, Json> members)

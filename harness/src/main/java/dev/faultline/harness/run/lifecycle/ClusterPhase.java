@@ -29,9 +29,9 @@ import dev.faultline.results.compare.MetricsCollector;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.jetcd.JetcdClientFactory;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -79,16 +79,24 @@ public record ClusterPhase(
    * @param systemVersion the version reported by a node; empty if none reported one
    * @param health the harness's own scheduling delays and GC pauses while the clients ran
    * @param nondeterminism the reasons why the seed may not reproduce a simulated run
+   * @param hostFiles the files of the host that simulated programs used
    */
   public record Result(
       List<String> clientDefects,
       List<RunResults.ErrorRow> errorTable,
       Optional<String> systemVersion,
       HarnessHealth health,
-      List<String> nondeterminism) {
+      List<String> nondeterminism,
+      List<Path> hostFiles) {
 
-    Result withNondeterminism(Collection<String> reasons) {
-      return new Result(clientDefects, errorTable, systemVersion, health, List.copyOf(reasons));
+    private Result with(Events events) {
+      return new Result(
+          clientDefects,
+          errorTable,
+          systemVersion,
+          health,
+          List.copyOf(events.nondeterminism),
+          List.copyOf(events.hostFiles));
     }
   }
 
@@ -103,7 +111,7 @@ public record ClusterPhase(
         .thenComposeAsync(unused -> start(events), environment.scheduler()::post)
         .thenCompose(
             cluster -> environment.blocking().using(() -> cluster, this::withCluster, this::close))
-        .thenApply(result -> result.withNondeterminism(events.nondeterminism));
+        .thenApply(result -> result.with(events));
   }
 
   private CompletionStage<ManagedCluster> start(Events events) {
@@ -235,6 +243,7 @@ public record ClusterPhase(
                 usesEtcdClient(clients) ? RunReport.etcdErrors() : List.of(),
                 version,
                 environment.health(),
+                List.of(),
                 List.of()));
   }
 
@@ -275,10 +284,16 @@ public record ClusterPhase(
   private final class Events implements ClusterEvents {
 
     private final Set<String> nondeterminism = new LinkedHashSet<>();
+    private final Set<Path> hostFiles = new LinkedHashSet<>();
 
     @Override
     public void mayNotReproduce(String reason) {
       nondeterminism.add(reason);
+    }
+
+    @Override
+    public void usedHostFile(Path file) {
+      hostFiles.add(file);
     }
 
     @Override

@@ -13,6 +13,7 @@ import dev.faultline.harness.run.health.StagedStart;
 import dev.faultline.harness.system.StartStage;
 import dev.faultline.nemeses.Capability;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -248,6 +249,11 @@ public record ClusterStart(
     @Override
     public void mayNotReproduce(String reason) {
       delegate.mayNotReproduce(reason);
+    }
+
+    @Override
+    public void usedHostFile(Path file) {
+      delegate.usedHostFile(file);
     }
 
     @Override

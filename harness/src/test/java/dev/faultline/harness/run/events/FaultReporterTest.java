@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.faultline.checkers.faults.FaultAttributes;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.checkers.faults.FaultWindows;
-import dev.faultline.checkers.faults.LegacyFaultEvents;
 import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.nemesis.FaultRecord;
+import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.CustomFault;
@@ -137,8 +138,11 @@ class FaultReporterTest {
         NemesisEvents.event(current.timeNanos(), "stop", value.with("id", Json.of("f2")));
 
     assertThat(attributes(earlier)).isEqualTo(attributes(current));
-    assertThat(LegacyFaultEvents.isReproducedBy(earlier, current)).isTrue();
-    assertThat(LegacyFaultEvents.isReproducedBy(different, current)).isFalse();
+    HistoryBuilder builder = new HistoryBuilder();
+    builder.append(earlier);
+    History stored = builder.build();
+    assertThat(Divergence.of(stored, List.of(current))).isEmpty();
+    assertThat(Divergence.of(stored, List.of(different))).isPresent();
   }
 
   @Test

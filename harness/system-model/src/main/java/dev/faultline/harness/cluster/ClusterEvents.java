@@ -1,5 +1,6 @@
 package dev.faultline.harness.cluster;
 
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -26,6 +27,9 @@ public interface ClusterEvents {
    * @param reason a description for the user, which names the node
    */
   default void mayNotReproduce(String reason) {}
+
+  /** Reports a file of the host that a simulated program has executed, or has tried to open. */
+  default void usedHostFile(Path file) {}
 
   /**
    * Reports that the cluster's infrastructure, such as the container engine, has failed. Later

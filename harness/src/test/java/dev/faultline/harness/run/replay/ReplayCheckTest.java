@@ -1,14 +1,20 @@
-package dev.faultline.harness.run.setup;
+package dev.faultline.harness.run.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.HistoryBuilder;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.run.RunFiles;
 import dev.faultline.harness.run.events.RunListener;
+import dev.faultline.harness.run.setup.ProgramChecksums;
+import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.results.RunDirectory;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -40,24 +46,24 @@ class ReplayCheckTest {
         peers: direct
         """
             .formatted(directory));
-    try (RunSetup setup = setup("7", "runs")) {
+    try (RunSetup setup = setup()) {
       stored = new RunFiles(setup.request(), RunListener.SILENT).createDirectory(Instant.now());
       ProgramChecksums.of(setup.request()).write(stored);
     }
   }
 
-  private RunSetup setup(String seed, String runs) {
+  private RunSetup setup() {
     GivenOptions options =
         GivenOptions.NONE
             .with(ClusterSettings.SYSTEM, directory.resolve("store.yaml").toString())
             .with(FaultSettings.FAULTS, "none")
-            .with(Scenario.SEED, seed);
-    return RunSetup.of(Scenario.resolve(options), directory.resolve(runs), List.of());
+            .with(Scenario.SEED, "7");
+    return RunSetup.of(Scenario.resolve(options), directory.resolve("runs"), List.of());
   }
 
-  private Optional<String> warning(String seed) {
-    try (RunSetup setup = setup(seed, "runs")) {
-      return ReplayCheck.warning(setup.request(), null);
+  private Optional<String> warning() throws IOException {
+    try (RunSetup setup = setup()) {
+      return new ReplayCheck(stored, setup.request()).changedPrograms();
     }
   }
 
@@ -71,25 +77,38 @@ class ReplayCheckTest {
   }
 
   @Test
-  void onlyTheSameSeedWithAnotherBuildGetsAWarning() throws Exception {
-    assertThat(warning("7")).isEmpty();
+  void anotherBuildGetsAWarning() throws Exception {
+    assertThat(warning()).isEmpty();
     Files.writeString(jar, "second build");
-    assertThat(warning("7").orElseThrow()).contains("a different store.jar", "confirm");
-    assertThat(warning("8")).isEmpty();
+    assertThat(warning().orElseThrow()).contains("a different store.jar");
   }
 
   @Test
   void aRenamedFileIsTheSameBuild() throws Exception {
     Files.move(jar, jar.resolveSibling("renamed.jar"));
-    assertThat(warning("7")).isEmpty();
+    assertThat(warning()).isEmpty();
   }
 
   @Test
-  void theRunOfAScenarioFileIsFoundInAnotherDirectory() throws Exception {
-    Files.writeString(jar, "second build");
-    try (RunSetup setup = setup("7", "elsewhere")) {
-      assertThat(ReplayCheck.warning(setup.request(), null)).isEmpty();
-      assertThat(ReplayCheck.warning(setup.request(), stored.scenarioYaml())).isPresent();
+  void aDivergenceNamesTheEventAndTheChangedInputs() throws Exception {
+    Path library = Files.writeString(directory.resolve("libstore.so"), "first build");
+    Path unchanged = Files.writeString(directory.resolve("libother.so"), "other");
+    Event read = Event.invoke(3, "read", "k1", Json.NULL);
+    HistoryBuilder history = new HistoryBuilder();
+    history.append(read);
+    history.append(read.ok(Json.of(1)));
+    Divergence divergence =
+        Divergence.of(history.build(), List.of(read, read.ok(Json.of(2)))).orElseThrow();
+    try (RunSetup setup = setup()) {
+      HostInputs inputs = HostInputs.of(setup.request(), List.of(library, unchanged));
+      inputs.platform().put("kernel", "2.6");
+      inputs.write(stored);
+      Files.writeString(library, "second build");
+
+      assertThat(new ReplayCheck(stored, setup.request()).explain(divergence))
+          .contains(
+              "(event 1): it has 'client 3 ok read k1 2' instead of 'client 3 ok read k1 1'",
+              "Changed inputs: " + library + ", kernel (was 2.6, is ");
     }
   }
 }

@@ -1,0 +1,111 @@
+package dev.faultline.harness.run.replay;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Maps;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.results.text.NumberText;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first event in which a replay differs from the stored history.
+ *
+ * @param index the event's index in both histories
+ * @param stored null if the stored history has ended
+ * @param replayed null if the replay has ended
+ */
+public record Divergence(int index, @Nullable Event stored, @Nullable Event replayed) {
+  /**
+   * The members of a nemesis event that are compared. Others hold text, which a release may reword.
+   */
+  private static final List<String> NEMESIS_MEMBERS =
+      List.of("id", "fault", "targets", "effect", "wall");
+
+  private static final int MAX_VALUE_LENGTH = 60;
+
+  /** Compares two histories; returns empty if they are the same. */
+  public static Optional<Divergence> of(History stored, History replayed) {
+    return of(stored, replayed::event, replayed.size());
+  }
+
+  /** Like the other method, for a replay that is a list of events. */
+  public static Optional<Divergence> of(History stored, List<Event> replayed) {
+    return of(stored, replayed::get, replayed.size());
+  }
+
+  private static Optional<Divergence> of(History stored, IntFunction<Event> replayed, int size) {
+    for (int i = 0; i < Math.max(stored.size(), size); i++) {
+      Event expected = i < stored.size() ? stored.event(i) : null;
+      Event actual = i < size ? replayed.apply(i) : null;
+      if (expected == null || actual == null || !isSame(expected, actual)) {
+        return Optional.of(new Divergence(i, expected, actual));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isSame(Event stored, Event replayed) {
+    return stored.timeNanos() == replayed.timeNanos()
+        && stored.process() == replayed.process()
+        && stored.type() == replayed.type()
+        && stored.f().equals(replayed.f())
+        && Objects.equals(stored.key(), replayed.key())
+        && Objects.equals(stored.node(), replayed.node())
+        && comparedValue(stored).equals(comparedValue(replayed));
+  }
+
+  private static Json comparedValue(Event event) {
+    return event.isNemesis() && event.value() instanceof Json.Obj value
+        ? new Json.Obj(Maps.filterKeys(value.members(), NEMESIS_MEMBERS::contains))
+        : event.value();
+  }
+
+  /** Returns the time of the earlier of the two events. */
+  public long timeNanos() {
+    return Math.min(
+        stored == null ? Long.MAX_VALUE : stored.timeNanos(),
+        replayed == null ? Long.MAX_VALUE : replayed.timeNanos());
+  }
+
+  /** Returns a sentence that says where the histories part, and how. */
+  String describe() {
+    return "The replay differs from the stored run at %s s (event %d): %s."
+        .formatted(NumberText.seconds(timeNanos()), index, difference());
+  }
+
+  private String difference() {
+    if (stored != null && replayed != null) {
+      if (NemesisEvents.clockIn(stored).isPresent()
+          && NemesisEvents.clockIn(replayed).isPresent()) {
+        return "the nodes took a different time to start";
+      }
+      long delayNanos = replayed.timeNanos() - stored.timeNanos();
+      if (delayNanos != 0 && text(stored).equals(text(replayed))) {
+        return "%s is %d ns %s"
+            .formatted(text(stored), Math.abs(delayNanos), delayNanos > 0 ? "later" : "earlier");
+      }
+    }
+    return "it has %s instead of %s".formatted(text(replayed), text(stored));
+  }
+
+  private static String text(@Nullable Event event) {
+    if (event == null) {
+      return "no further event";
+    }
+    return "'%s %s%s %s'"
+        .formatted(
+            event.isNemesis()
+                ? "nemesis"
+                : "client " + event.process() + " " + Ascii.toLowerCase(event.type().name()),
+            event.f(),
+            event.key() == null ? "" : " " + event.key(),
+            Ascii.truncate(JsonWriter.toString(comparedValue(event)), MAX_VALUE_LENGTH, "..."));
+  }
+}
