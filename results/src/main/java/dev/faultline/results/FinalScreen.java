@@ -16,17 +16,22 @@ import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ScreenText;
 import dev.faultline.results.text.ShellCommand;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /**
  * Renders the text that ends a run: the verdict, its evidence, statistics, and the command that
  * reproduces the run. No information depends on colour. An instance renders once.
  */
 final class FinalScreen {
+
+  /** Matches a command line of {@code faultline run}, whatever the launcher's path. */
+  private static final Pattern RUN_COMMAND = Pattern.compile("('.*?'|\\S+) run .*", Pattern.DOTALL);
 
   private static final int MAX_LISTED = 3;
   private static final int MAX_DETAIL_LINES = 4;
@@ -68,7 +73,7 @@ final class FinalScreen {
       screen.text("deviation", run.deviation() + " (a bug injected on purpose)");
     }
     addNodeData();
-    run.again().forEach(command -> screen.verbatim("reproduce", command));
+    reproduceCommands().forEach(command -> screen.verbatim("reproduce", command));
     screen.verbatim("recheck", run.recheck());
     RunDirectory directory = new RunDirectory(finished.directory());
     if (CycleDiagrams.hasDiagrams(results)) {
@@ -92,6 +97,17 @@ final class FinalScreen {
           case "INVALID" -> firstViolation();
           default -> unknownReason();
         });
+  }
+
+  /**
+   * Returns a command that names the stored run, where it is now, instead of one that lists all
+   * options. The command of a build tool, which repeats a JUnit test, is kept.
+   */
+  private List<String> reproduceCommands() {
+    Path scenario = new RunDirectory(finished.directory()).scenarioYaml();
+    return Files.exists(scenario) && run.again().stream().allMatch(RUN_COMMAND.asMatchPredicate())
+        ? List.of(ShellCommand.of(List.of("run", "-f", ShellCommand.portablePath(scenario))))
+        : run.again();
   }
 
   private String describeChecks() {

@@ -4,6 +4,7 @@ import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import dev.faultline.results.RunSummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ class HuntCommandTest {
     Ran repeated = run(words(again + " --progress none --out " + directory));
     assertThat(repeated.status()).isEqualTo(1);
     assertThat(lineWith(repeated.out(), "INVALID")).isEqualTo(finding);
+    assertThat(repeated.err()).contains("The replay matches");
   }
 
   @Tag("nightly")
@@ -88,7 +90,7 @@ class HuntCommandTest {
     assertThat(regressions).doesNotExist(); // A known bug is none of the system's.
     Files.writeString(
         regressions,
-        lineWith(hunt.out(), "  reproduce  ").replace("  reproduce  ", "") + "  # known\n");
+        RunSummary.read(directory.resolve("latest/run.json")).again().getFirst() + "  # known\n");
 
     Ran again = hunt("--until-found", "--threads", "1");
     assertThat(again.status()).isEqualTo(1);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.results.RunDirectory;
+import dev.faultline.results.RunSummary;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,20 +55,17 @@ class ShrinkCommandTest {
     assertThat(again.status()).isEqualTo(1);
     assertThat(headline(again)).isEqualTo(headline(shrunk));
 
-    String command =
-        shrunk
-            .out()
-            .lines()
-            .filter(line -> line.startsWith("  reproduce "))
-            .findFirst()
-            .orElseThrow();
+    assertThat(shrunk.out())
+        .contains("  reproduce  ./faultline run -f " + small.scenarioYaml() + "\n");
+    assertThat(shrunk.err()).doesNotContain("replay differs");
+    String command = RunSummary.read(small.runJson()).again().getFirst();
     assertThat(command).contains(" --plan '{").doesNotContain(directory.toString());
     List<String> words = new ArrayList<>();
     Matcher word = Pattern.compile("'([^']*)'|(\\S+)").matcher(command);
     while (word.find()) {
       words.add(word.group(1) == null ? word.group(2) : word.group(1));
     }
-    words.subList(0, 2).clear();
+    words.removeFirst();
     words.addAll(List.of("--out", directory + "/typed"));
     assertThat(headline(run(words.toArray(String[]::new)))).isEqualTo(headline(shrunk));
   }

@@ -105,13 +105,8 @@ public record RunReport(
    * regardless of where they came from.
    */
   private String reproduceCommand() {
-    List<String> arguments =
-        new ArrayList<>(List.of("run", "-f", ShellCommand.portablePath(directory.scenarioYaml())));
-    if (metadata.scenario().faults().plan().isPresent()) {
-      arguments.add("--plan");
-      arguments.add(ShellCommand.portablePath(directory.planJson()));
-    }
-    return ShellCommand.of(arguments);
+    return ShellCommand.of(
+        List.of("run", "-f", ShellCommand.portablePath(directory.scenarioYaml())));
   }
 
   private static @Nullable Long recoveryNanos(FaultWindows nemesis) {

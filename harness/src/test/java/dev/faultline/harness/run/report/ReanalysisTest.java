@@ -59,12 +59,8 @@ class ReanalysisTest {
     RunSummary summary = Reanalysis.of(run).summary();
 
     assertThat(summary.again())
-        .containsExactly(
-            "./faultline run -f '"
-                + run.resolve("scenario.yaml")
-                + "' --plan '"
-                + run.resolve("plan.json")
-                + "'");
+        .containsExactly("./faultline run -f '" + run.resolve("scenario.yaml") + "'");
+
     assertThat(summary.recheck()).isEqualTo("./faultline analyze '" + run + "'");
     summary.write(run.resolve("run.json"));
     Path moved = Files.move(run, scratch.resolve("elsewhere"));
