@@ -1,9 +1,7 @@
 package dev.faultline.harness;
 
-import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
@@ -21,16 +19,7 @@ import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
-import com.tngtech.archunit.library.Architectures;
-import com.tngtech.archunit.library.dependencies.Slice;
-import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
-import dev.faultline.checkers.linearizability.NondeterministicModel;
-import dev.faultline.checkers.linearizability.RegisterAccess;
 import java.net.InetAddress;
-import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Enforces the direction of dependencies between modules and between packages. */
@@ -39,10 +28,6 @@ import java.util.stream.Stream;
 class ArchitectureTest {
 
   private static final String SYSTEM = "dev.faultline.harness.system";
-  private static final String LINEARIZABILITY = "dev.faultline.checkers.linearizability";
-
-  private static final DescribedPredicate<JavaClass> MODEL_API =
-      belongToAnyOf(Model.class, NondeterministicModel.class, Call.class, RegisterAccess.class);
 
   @ArchTest
   static final ArchRule MODULES_ARE_LAYERED =
@@ -79,15 +64,8 @@ class ArchitectureTest {
       slices().matching("dev.faultline.harness.(*)..").should().beFreeOfCycles();
 
   @ArchTest
-  static final ArchRule HARNESS_PACKAGES_HAVE_NO_CYCLES =
-      slices()
-          .matching("dev.faultline.(**)")
-          .that(
-              describe(
-                  "are in the harness",
-                  (Slice slice) -> slice.getNamePart(1).startsWith("harness")))
-          .should()
-          .beFreeOfCycles();
+  static final ArchRule PACKAGES_HAVE_NO_CYCLES =
+      slices().matching("dev.faultline.(**)").should().beFreeOfCycles();
 
   /** Invalid options must be reported before anything contacts Docker, a host or a process. */
   @ArchTest
@@ -197,61 +175,9 @@ class ArchitectureTest {
           .whereLayer("system")
           .mayOnlyBeAccessedByLayers("file", "driver", "etcd", "machine");
 
-  /** Maps each subpackage of the linearizability checker to the others that may use it. */
-  @ArchTest
-  static final ArchRule LINEARIZABILITY_PACKAGES_ARE_LAYERED =
-      layers(
-          Map.of(
-              "evidence", Set.of(),
-              "search", Set.of("evidence"),
-              "objects", Set.of("evidence", "search")));
-
-  /** The subpackages may use only the model API from their parent package. */
-  @ArchTest
-  static final ArchRule LINEARIZABILITY_SUBPACKAGES_DO_NOT_USE_THE_CHECKER =
-      ArchRuleDefinition.noClasses()
-          .that()
-          .resideInAPackage(LINEARIZABILITY + ".*..")
-          .should()
-          .dependOnClassesThat(
-              describe(
-                  "the checker",
-                  type ->
-                      type.getPackageName().equals(LINEARIZABILITY)
-                          && !MODEL_API.test(type.getBaseComponentType())));
-
   private static String[] harness(String... packages) {
     return Stream.of(packages)
         .map(name -> "dev.faultline.harness." + name + "..")
         .toArray(String[]::new);
-  }
-
-  private static ArchRule layers(Map<String, Set<String>> users) {
-    Architectures.LayeredArchitecture layers =
-        layeredArchitecture()
-            .consideringOnlyDependenciesInAnyPackage("dev.faultline..")
-            // Kinds of findings are part of the checker's results.
-            .ignoreDependency(
-                resideInAnyPackage("dev.faultline.harness.."), assignableTo(Finding.Kind.class))
-            .layer("checker")
-            .definedBy(LINEARIZABILITY)
-            .layer("operations")
-            .definedBy(LINEARIZABILITY + ".operations");
-    for (String layer : users.keySet()) {
-      layers = layers.layer(layer).definedBy(LINEARIZABILITY + "." + layer);
-    }
-    layers = allow(layers, "operations", users.keySet());
-    for (Map.Entry<String, Set<String>> layer : users.entrySet()) {
-      layers = allow(layers, layer.getKey(), layer.getValue());
-    }
-    return layers;
-  }
-
-  private static Architectures.LayeredArchitecture allow(
-      Architectures.LayeredArchitecture layers, String layer, Set<String> users) {
-    return layers
-        .whereLayer(layer)
-        .mayOnlyBeAccessedByLayers(
-            Stream.concat(Stream.of("checker"), users.stream()).toArray(String[]::new));
   }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,7 +43,8 @@ class ModuleLayoutTest {
     for (String name : packages.split(" ", -1)) {
       List<String> holders = new ArrayList<>();
       for (String candidate : modules()) {
-        if (hasSources(ROOT.resolve(candidate + "/src/main/java/dev/faultline/harness/" + name))) {
+        if (!sourceFiles(ROOT.resolve(candidate + "/src/main/java/dev/faultline/harness/" + name))
+            .isEmpty()) {
           holders.add(candidate);
         }
       }
@@ -70,6 +74,30 @@ class ModuleLayoutTest {
     }
   }
 
+  /**
+   * Reads the imports, because {@code ArchitectureTest} sees only the modules on its class path.
+   */
+  @Test
+  @Tag("nightly")
+  void noModuleHasAPackageCycle() throws IOException {
+    Map<String, List<String>> imports = new TreeMap<>();
+    for (String module : modules()) {
+      Path sources = ROOT.resolve(module).resolve("src/main/java");
+      for (Path file : sourceFiles(sources)) {
+        String text = Files.readString(file);
+        for (String name : matches("(?m)^package (\\S+);", text)) {
+          List<String> imported = imports.computeIfAbsent(name, unused -> new ArrayList<>());
+          matches("\nimport (?:static )?([a-z0-9.]+)\\.[A-Z]", text).stream()
+              .filter(other -> !other.equals(name))
+              .forEach(imported::add);
+        }
+      }
+    }
+
+    assertThat(imports).containsKeys("dev.faultline.lab", "dev.faultline.junit");
+    assertThat(imports.keySet()).noneMatch(name -> reachable(name, imports).contains(name));
+  }
+
   private static Map<String, List<String>> dependencies() throws IOException {
     Map<String, String> byArtifact = new TreeMap<>();
     for (String module : modules()) {
@@ -86,21 +114,25 @@ class ModuleLayoutTest {
     return dependencies;
   }
 
-  private static Set<String> reachable(String module, Map<String, List<String>> graph) {
+  private static Set<String> reachable(String start, Map<String, List<String>> graph) {
     Set<String> found = new TreeSet<>();
-    for (String next : graph.getOrDefault(module, List.of())) {
-      found.add(next);
-      found.addAll(reachable(next, graph));
+    Deque<String> pending = new ArrayDeque<>(List.of(start));
+    while (!pending.isEmpty()) {
+      for (String next : graph.getOrDefault(pending.remove(), List.of())) {
+        if (found.add(next)) {
+          pending.add(next);
+        }
+      }
     }
     return found;
   }
 
-  private static boolean hasSources(Path directory) throws IOException {
+  private static List<Path> sourceFiles(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
-      return false;
+      return List.of();
     }
     try (Stream<Path> files = Files.walk(directory)) {
-      return files.anyMatch(file -> file.toString().endsWith(".java"));
+      return files.filter(file -> file.toString().endsWith(".java")).toList();
     }
   }
 

@@ -12,7 +12,6 @@ import dev.faultline.checkers.history.HistorySize;
 import dev.faultline.checkers.history.HistoryTooLargeException;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.Limits.BudgetExceededException;
-import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.recognition.Recognition;
 import java.io.IOException;
@@ -207,7 +206,7 @@ public final class LargeHistory {
     int[] buckets =
         Operations.sorted(
             HistoryScan.BUCKETS,
-            i -> scan.bucketSizes[i] == 0 ? Operation.NEVER : scan.bucketSizes[i]);
+            i -> scan.bucketSizes[i] == 0 ? Operations.NEVER : scan.bucketSizes[i]);
     long maxSize = sizes.maxEvents();
     int next = 0;
     while (next < buckets.length) {

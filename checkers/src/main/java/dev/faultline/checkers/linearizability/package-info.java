@@ -10,20 +10,20 @@
  * 1997), and fault injection produces hard instances: an operation whose response was lost may take
  * effect at any later time or never, so it stays concurrent with everything that follows.
  *
- * <p><b>Package layout.</b> This package contains the public API and the code that processes a
- * whole history. Among the subpackages, {@code operations} encodes the operations of one key for
- * the algorithms; {@code objects} contains the models, with their specialized algorithms and
- * descriptions of their anomalies; {@code search} decides all other cases; and {@code evidence}
- * explains a violation. Porcupine's {@code model.go} corresponds to {@code Model} and {@code
- * Models}, and its {@code checker.go} to {@code search}: start at {@code Linearization} and {@code
- * Search}.
+ * <p><b>Package layout.</b> This package contains the public API and all code that uses a model:
+ * the built-in models, their specialized algorithms ({@code …Order}), and the evidence for a
+ * violation ({@code KeyEvidence}). They cannot be subpackages without a cycle, because the API has
+ * both the interface that they implement and the classes that call them. The subpackages know no
+ * model: {@code operations} has the integer encoding of one key's operations, and {@code search}
+ * the general search. Porcupine's {@code model.go} corresponds to {@code Model} and {@code Models},
+ * and its {@code checker.go} to {@code search}: start at {@code Linearization} and {@code Search}.
  *
  * <p><b>To add an object</b>, write its model, register it in {@link
  * dev.faultline.checkers.linearizability.Models}, and add its calls to the test class {@code
  * Vocabulary}. {@code ModelOracleTest} then compares its verdicts with a brute-force search of all
  * permutations. The general search works for every model. A specialized algorithm and explanation
- * ({@link dev.faultline.checkers.linearizability.operations.ObjectAlgorithm}) are worthwhile only
- * if the search is too slow or the generic explanation is hard to read.
+ * ({@link dev.faultline.checkers.linearizability.ObjectAlgorithm}) are worthwhile only if the
+ * search is too slow or the generic explanation is hard to read.
  *
  * <p><b>Outcomes.</b> An {@code ok} operation took effect, with the recorded result. An {@code
  * info} operation is indeterminate: it may take effect once at any time after its invocation, or
@@ -34,13 +34,12 @@
  *
  * <p><b>Specialized algorithms</b> run first, because they take near-linear time however many
  * operations are in flight. Each finds a linearization, finds a contradiction, or leaves the
- * history undecided for the search. Registers whose values are written only once use {@link
- * dev.faultline.checkers.linearizability.objects.ZoneAlgorithm}; the search also decides all of 120
- * recorded histories, but takes five times as long. Queues, locks, grow-only sets, banks and unique
- * IDs have algorithms because the search cannot decide thousands of operations on them. So do
- * counters whose additions return the sum. For other counters, and for objects that return versions
- * or tokens ({@link dev.faultline.checkers.linearizability.objects.ChangeOrder}), the algorithms
- * can only refute a history.
+ * history undecided for the search. Registers whose values are written only once use {@code
+ * ZoneAlgorithm}; the search also decides all of 120 recorded histories, but takes five times as
+ * long. Queues, locks, grow-only sets, banks and unique IDs have algorithms because the search
+ * cannot decide thousands of operations on them. So do counters whose additions return the sum. For
+ * other counters, and for objects that return versions or tokens ({@code ChangeOrder}), the
+ * algorithms can only refute a history.
  *
  * <p><b>The search</b> decides the remaining cases. Histories are partitioned by key, which
  * preserves the verdict (P-compositionality: Horn &amp; Kroening 2015). The events of one key are

@@ -3,7 +3,6 @@ package dev.faultline.checkers.linearizability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,7 @@
 package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.objects.EtcdKv;
-import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -83,14 +82,14 @@ public final class LongHistories {
         operations.add(
             isLost
                 ? new Operation(
-                    chosen.invocation, Operation.NEVER, Operation.asIndeterminate(chosen.call))
+                    chosen.invocation, Operations.NEVER, Operation.asIndeterminate(chosen.call))
                 : new Operation(chosen.invocation, event++, chosen.call));
       }
     }
     for (Pending left : pending) {
       if (!same.isReadOnly(left.call)) {
         operations.add(
-            new Operation(left.invocation, Operation.NEVER, Operation.asIndeterminate(left.call)));
+            new Operation(left.invocation, Operations.NEVER, Operation.asIndeterminate(left.call)));
       }
     }
     operations.sort(Comparator.comparingInt(Operation::invocation));

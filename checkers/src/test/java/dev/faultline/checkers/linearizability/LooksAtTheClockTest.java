@@ -6,11 +6,8 @@ import dev.faultline.checkers.Script;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
-import dev.faultline.checkers.linearizability.operations.KeyHistory;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.search.Linearization;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -142,7 +139,7 @@ class LooksAtTheClockTest {
 
   /** Decides, and has an order shown. */
   private void show(String model, List<Operation> operations) {
-    Operations all = limited(Operations.of(OneKey.model(model), operations));
+    Operations all = limited(OperationEncoder.encode(OneKey.model(model), operations));
     assertThat(Linearization.order(all, limits)).as("an order of a valid history").isPresent();
   }
 

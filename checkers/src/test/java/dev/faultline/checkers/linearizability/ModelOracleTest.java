@@ -14,11 +14,8 @@ import dev.faultline.checkers.history.HistoryLines;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
-import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.search.Linearization;
 import dev.faultline.checkers.linearizability.search.Search;
 import dev.faultline.checkers.linearizability.search.SearchResult;
 import java.io.IOException;
@@ -146,7 +143,8 @@ class ModelOracleTest {
           vocabulary.history(model, random, 1 + random.nextInt(6), 4, lies, infos);
       boolean expected = Permutations.anyFits(model, operations);
       invalid += expected ? 0 : 1;
-      SearchResult result = Linearization.decide(Operations.of(model, operations), limits());
+      SearchResult result =
+          Linearization.decide(OperationEncoder.encode(model, operations), limits());
       assertThat(result instanceof SearchResult.Linearizable)
           .as(() -> result + " of " + operations)
           .isEqualTo(expected);
@@ -169,11 +167,12 @@ class ModelOracleTest {
         continue;
       }
       compared++;
-      int searched = blocked(Search.run(Operations.of(model, operations), limits()));
-      int decided = blocked(Linearization.decide(Operations.of(model, operations), limits()));
-      assertThat(List.of(searched == Operation.NEVER, decided == Operation.NEVER))
+      int searched = blocked(Search.run(OperationEncoder.encode(model, operations), limits()));
+      int decided =
+          blocked(Linearization.decide(OperationEncoder.encode(model, operations), limits()));
+      assertThat(List.of(searched == Operations.NEVER, decided == Operations.NEVER))
           .as(operations::toString)
-          .containsOnly(expected == Operation.NEVER);
+          .containsOnly(expected == Operations.NEVER);
       if (!name.equals("etcd-kv")) { // It is told of revisions to come, and so finds out earlier.
         assertThat(searched).as(operations::toString).isEqualTo(expected);
       }
@@ -186,7 +185,7 @@ class ModelOracleTest {
 
   private static int blocked(SearchResult result) {
     return switch (result) {
-      case SearchResult.Linearizable unused -> Operation.NEVER;
+      case SearchResult.Linearizable unused -> Operations.NEVER;
       case SearchResult.NotLinearizable(int blocked, long unused, long unused2) -> blocked;
       case SearchResult.BudgetExceeded gaveUp -> throw new AssertionError(gaveUp);
     };

@@ -8,15 +8,7 @@ import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
-import dev.faultline.checkers.linearizability.objects.Counter;
-import dev.faultline.checkers.linearizability.objects.EtcdKv;
-import dev.faultline.checkers.linearizability.objects.MultiRegister;
-import dev.faultline.checkers.linearizability.objects.Register;
-import dev.faultline.checkers.linearizability.objects.Semaphore;
-import dev.faultline.checkers.linearizability.objects.Sequence;
-import dev.faultline.checkers.linearizability.objects.VersionedRegister;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.search.Search;
 import dev.faultline.checkers.linearizability.search.SearchResult;
@@ -180,7 +172,7 @@ class NeedfulOrdersTest {
   private static SearchResult decide(String... told) {
     List<Operation> operations = Stream.of(told).map(NeedfulOrdersTest::operation).toList();
     Limits limits = new Limits(System.nanoTime() + Duration.ofSeconds(20).toNanos(), 64 << 20);
-    return Search.run(Operations.of(REGISTER, operations), limits);
+    return Search.run(OperationEncoder.encode(REGISTER, operations), limits);
   }
 
   private static Operation operation(String told) {
@@ -188,7 +180,7 @@ class NeedfulOrdersTest {
     int invocation = words.nextInt();
     String completed = words.next();
     boolean answered = !completed.equals("-");
-    int completion = answered ? Integer.parseInt(completed) : Operation.NEVER;
+    int completion = answered ? Integer.parseInt(completed) : Operations.NEVER;
     String f = words.next();
     boolean reads = f.equals("read");
     Json value = JsonReader.parse(words.next());

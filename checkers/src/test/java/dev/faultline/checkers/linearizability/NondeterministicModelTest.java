@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.search.Linearization;
 import dev.faultline.checkers.linearizability.search.Search;
 import dev.faultline.checkers.linearizability.search.SearchResult;
 import java.time.Duration;
@@ -146,7 +144,7 @@ class NondeterministicModelTest {
       boolean expected = Permutations.anyFits(silent, operations);
       invalid += expected ? 0 : 1;
       SearchResult decided =
-          Linearization.decide(Operations.of(dice.asModel(), operations), limits());
+          Linearization.decide(OperationEncoder.encode(dice.asModel(), operations), limits());
       assertThat(decided instanceof SearchResult.Linearizable)
           .as(operations::toString)
           .isEqualTo(expected);
@@ -163,7 +161,8 @@ class NondeterministicModelTest {
     for (int i = 0; i < HISTORIES / 20; i++) {
       List<Operation> operations =
           Vocabulary.of(dice.name()).history(silent, random, 4 + random.nextInt(6), 5, 0.1, 0.1);
-      SearchResult reduced = Search.run(Operations.of(dice.asModel(), operations), limits());
+      SearchResult reduced =
+          Search.run(OperationEncoder.encode(dice.asModel(), operations), limits());
       assertThat(blamed(reduced))
           .as(operations::toString)
           .isEqualTo(PlainSearch.blocked(silent, operations));
@@ -173,7 +172,7 @@ class NondeterministicModelTest {
   private static int blamed(SearchResult result) {
     return result instanceof SearchResult.NotLinearizable(int completion, long unused, long unused2)
         ? completion
-        : Operation.NEVER;
+        : Operations.NEVER;
   }
 
   @Test

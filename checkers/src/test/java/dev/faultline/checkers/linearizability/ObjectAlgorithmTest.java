@@ -3,12 +3,8 @@ package dev.faultline.checkers.linearizability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.objects.Sequence;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
-import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.search.Linearization;
 import dev.faultline.checkers.linearizability.search.Search;
 import dev.faultline.checkers.linearizability.search.SearchResult;
 import java.time.Duration;
@@ -86,7 +82,8 @@ class ObjectAlgorithmTest {
   private static ObjectAlgorithm.Conclusion ofThousands(Sequence model, int seed, double lies) {
     Random random = new Random(seed);
     return Linearization.decideWithoutSearch(
-        Operations.of(model, RowHistories.next(model, random, 2000, 6, lies, 0.01, 0.01)));
+        OperationEncoder.encode(
+            model, RowHistories.next(model, random, 2000, 6, lies, 0.01, 0.01)));
   }
 
   @Test
@@ -104,7 +101,7 @@ class ObjectAlgorithmTest {
               random.nextInt(3) * 0.05,
               random.nextInt(2) * 0.1,
               0);
-      SearchResult searched = Search.run(Operations.of(model, operations), limits());
+      SearchResult searched = Search.run(OperationEncoder.encode(model, operations), limits());
       assertThat(searched).isNotInstanceOf(SearchResult.BudgetExceeded.class);
       undecided += holds(model, operations, searched instanceof SearchResult.Linearizable) ? 0 : 1;
     }
@@ -113,7 +110,7 @@ class ObjectAlgorithmTest {
 
   /** Tells whether the algorithm decided; if it did, it must have said {@code expected}. */
   private static boolean holds(Sequence model, List<Operation> operations, boolean expected) {
-    Operations encoded = Operations.of(model, operations);
+    Operations encoded = OperationEncoder.encode(model, operations);
     return switch (Linearization.decideWithoutSearch(encoded)) {
       case ObjectAlgorithm.Ordered unused -> {
         assertThat(expected).as(operations::toString).isTrue();
@@ -122,7 +119,7 @@ class ObjectAlgorithmTest {
       case ObjectAlgorithm.Contradiction(List<Integer> witness, var unused) -> {
         assertThat(expected).as(operations::toString).isFalse();
         List<Operation> part = witness.stream().sorted().map(operations::get).toList();
-        assertThat(Search.run(Operations.of(model, part), limits()))
+        assertThat(Search.run(OperationEncoder.encode(model, part), limits()))
             .as(() -> part + " of " + operations)
             .isInstanceOf(SearchResult.NotLinearizable.class);
         yield true;
@@ -189,7 +186,7 @@ class ObjectAlgorithmTest {
                   2 + random.nextInt(4),
                   random.nextInt(3) * 0.2,
                   random.nextInt(3) * 0.15);
-      Operations encoded = Operations.of(model, operations);
+      Operations encoded = OperationEncoder.encode(model, operations);
       ObjectAlgorithm.Conclusion conclusion = Linearization.decideWithoutSearch(encoded);
       if (!(conclusion instanceof ObjectAlgorithm.Undecided)) {
         decided++;
@@ -224,7 +221,7 @@ class ObjectAlgorithmTest {
           model instanceof Sequence sequence
               ? RowHistories.next(sequence, random, 6, 4, 0.3, 0.1, 0)
               : Vocabulary.of(vocabulary).history(model, random, 6, 4, 0.3, 0.1);
-      Operations encoded = Operations.of(model, operations);
+      Operations encoded = OperationEncoder.encode(model, operations);
       if (Linearization.decideWithoutSearch(encoded) instanceof ObjectAlgorithm.Contradiction
           && Linearization.decide(encoded, limits())
               instanceof SearchResult.NotLinearizable(int blocked, long unused, long unused2)) {

@@ -2,13 +2,9 @@ package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.linearizability.operations.KeyHistory;
+import dev.faultline.checkers.linearizability.ObjectAlgorithm.Conclusion;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
-import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm.Conclusion;
-import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.search.Linearization;
 import dev.faultline.checkers.linearizability.search.SearchResult;
 import java.util.List;
 import java.util.function.Function;
@@ -55,7 +51,7 @@ public final class OneKey {
 
   private static Operations encoded(String name, History history) {
     Model<?> model = model(name);
-    return Operations.of(model, operations(model, history));
+    return OperationEncoder.encode(model, operations(model, history));
   }
 
   /**
@@ -73,7 +69,7 @@ public final class OneKey {
 
   /** Returns whether {@code operations}, by invocation, are {@code ordered} or have no order. */
   public static String decided(Model<?> model, List<Operation> operations) {
-    return switch (Linearization.decide(Operations.of(model, operations), Limits.NONE)) {
+    return switch (Linearization.decide(OperationEncoder.encode(model, operations), Limits.NONE)) {
       case SearchResult.Linearizable unused -> "ordered";
       case SearchResult.NotLinearizable unused -> "no order";
       case SearchResult.BudgetExceeded gaveUp -> throw new AssertionError(gaveUp);
@@ -83,7 +79,7 @@ public final class OneKey {
   /** Returns what {@code algorithm} concludes. */
   public static String conclusion(
       Function<Operations, Conclusion> algorithm, Model<?> model, List<Operation> operations) {
-    return switch (algorithm.apply(Operations.of(model, operations))) {
+    return switch (algorithm.apply(OperationEncoder.encode(model, operations))) {
       case ObjectAlgorithm.Ordered unused -> "ordered";
       case ObjectAlgorithm.Undecided unused -> "undecided";
       case ObjectAlgorithm.Contradiction(List<Integer> witness, var unused) ->

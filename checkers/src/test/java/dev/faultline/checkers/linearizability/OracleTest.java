@@ -14,7 +14,6 @@ import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.HistoryLines;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.search.Search;
 import dev.faultline.checkers.linearizability.search.SearchResult;
@@ -72,7 +71,7 @@ class OracleTest {
     for (int i = 0; i < 1200; i++) {
       History history = randomHistory(random);
       boolean expected = BruteForce.isLinearizable(history);
-      assertThat(Search.run(Operations.of(model, operations(history)), NO_LIMITS))
+      assertThat(Search.run(OperationEncoder.encode(model, operations(history)), NO_LIMITS))
           .as(() -> describe(history))
           .isInstanceOf(
               expected ? SearchResult.Linearizable.class : SearchResult.NotLinearizable.class);
@@ -90,12 +89,12 @@ class OracleTest {
           operations(new RandomHistories(random, 6, 4, 0.02, 0.05, true).next(40));
       int expected = PlainSearch.blocked(model, operations);
       assertThat(expected).isNotEqualTo(PlainSearch.TOO_MANY);
-      invalid += expected == Operation.NEVER ? 0 : 1;
-      SearchResult result = Search.run(Operations.of(model, operations), NO_LIMITS);
+      invalid += expected == Operations.NEVER ? 0 : 1;
+      SearchResult result = Search.run(OperationEncoder.encode(model, operations), NO_LIMITS);
       assertThat(
               result instanceof SearchResult.NotLinearizable blocked
                   ? blocked.completion()
-                  : Operation.NEVER)
+                  : Operations.NEVER)
           .as(() -> result + " of " + operations)
           .isEqualTo(expected);
     }
@@ -107,7 +106,8 @@ class OracleTest {
     Random random = new Random(6);
     for (int i = 0; i < 800; i++) {
       History history = randomHistory(random);
-      SearchResult result = Search.run(Operations.of(model, operations(history)), NO_LIMITS);
+      SearchResult result =
+          Search.run(OperationEncoder.encode(model, operations(history)), NO_LIMITS);
       if (result instanceof SearchResult.NotLinearizable(int blocked, long unused, long unused2)) {
         assertThat(BruteForce.isLinearizable(prefix(history, blocked)))
             .as(() -> describe(history))

@@ -4,12 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.objects.Sequence;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
-import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.search.Linearization;
 import dev.faultline.checkers.linearizability.search.Search;
 import dev.faultline.checkers.linearizability.search.SearchResult;
 import java.time.Duration;
@@ -58,7 +54,7 @@ class OrderTest {
           vocabulary.history(
               model, random, 1 + random.nextInt(12), 5, random.nextInt(2) * 0.1, 0.2);
       Limits limits = new Limits(System.nanoTime() + Duration.ofMinutes(1).toNanos(), 64 << 20);
-      Operations encoded = Operations.of(model, operations);
+      Operations encoded = OperationEncoder.encode(model, operations);
       Optional<int[]> order = Linearization.order(encoded, limits);
       boolean linearizable =
           Linearization.decide(encoded, limits) instanceof SearchResult.Linearizable;
@@ -103,7 +99,7 @@ class OrderTest {
     if (operations.isEmpty()) {
       return 0;
     }
-    Operations encoded = Operations.of(model, operations);
+    Operations encoded = OperationEncoder.encode(model, operations);
     if (!(Linearization.decideWithoutSearch(encoded) instanceof ObjectAlgorithm.Ordered ordered)) {
       return 0;
     }
@@ -186,7 +182,8 @@ class OrderTest {
 
   private static Optional<int[]> shownBy(Misled model, Script script) {
     List<Operation> operations = OneKey.operations(model, script.history());
-    return Linearization.order(Operations.of(model, operations), new Limits(LATER, 1 << 20));
+    return Linearization.order(
+        OperationEncoder.encode(model, operations), new Limits(LATER, 1 << 20));
   }
 
   /** Counts, and has an algorithm that makes the same order of every history. */

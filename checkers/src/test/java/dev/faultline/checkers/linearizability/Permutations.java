@@ -1,6 +1,5 @@
 package dev.faultline.checkers.linearizability;
 
-import dev.faultline.checkers.linearizability.operations.Operation;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package dev.faultline.checkers.linearizability;
 
-import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -33,7 +33,7 @@ public final class PlainSearch<S> {
   }
 
   /**
-   * Returns the first completion at which some operation has no place, {@link Operation#NEVER} if
+   * Returns the first completion at which some operation has no place, {@link Operations#NEVER} if
    * there is none, or {@link #TOO_MANY}.
    */
   public static <S> int blocked(Model<S> model, List<Operation> operations) {
@@ -47,7 +47,7 @@ public final class PlainSearch<S> {
       events.put(operations.get(i).completion(), i);
     }
     Set<Configuration<S>> frontier = Set.of(new Configuration<>(model.initial(), 0));
-    for (Map.Entry<Integer, Integer> event : events.headMap(Operation.NEVER).entrySet()) {
+    for (Map.Entry<Integer, Integer> event : events.headMap(Operations.NEVER).entrySet()) {
       int operation = event.getValue();
       if (event.getKey() == operations.get(operation).completion()) {
         frontier = completed(frontier, operation);
@@ -61,7 +61,7 @@ public final class PlainSearch<S> {
         frontier = invoked;
       }
     }
-    return Operation.NEVER;
+    return Operations.NEVER;
   }
 
   /** Returns all configurations in which {@code operation} has its place. */

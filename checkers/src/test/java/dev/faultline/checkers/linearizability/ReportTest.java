@@ -7,7 +7,6 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.Report.KeyResult;
-import dev.faultline.checkers.linearizability.operations.UnsupportedCallException;
 import dev.faultline.checkers.linearizability.search.SearchResult;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,7 @@
 package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.objects.Sequence;
-import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -107,7 +106,7 @@ final class RowHistories {
 
   private void complete(Pending chosen, double lies, double infos) {
     if (!chosen.applied || random.nextDouble() < infos) {
-      operations.add(new Operation(chosen.invocation, Operation.NEVER, chosen.asked));
+      operations.add(new Operation(chosen.invocation, Operations.NEVER, chosen.asked));
       return;
     }
     Call told = chosen.answered;

@@ -1,7 +1,7 @@
 package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -58,7 +58,7 @@ public final class UniqueValues {
         operations.add(
             new Operation(from, to, random.nextInt(12) == 0 ? spoilt(call, count) : call));
       } else if (!call.f().equals("read")) {
-        operations.add(new Operation(from, Operation.NEVER, Operation.asIndeterminate(call)));
+        operations.add(new Operation(from, Operations.NEVER, Operation.asIndeterminate(call)));
       }
     }
     operations.sort(Comparator.comparingInt(Operation::invocation));

@@ -2,7 +2,7 @@ package dev.faultline.checkers.linearizability;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
-import dev.faultline.checkers.linearizability.operations.Operation;
+import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -216,7 +216,7 @@ public final class Vocabulary {
       if (!chosen.applied || random.nextDouble() < infos) {
         Call lost =
             new Call(chosen.phrase.f, chosen.phrase.argument, Json.NULL, Call.Answer.UNKNOWN);
-        operations.add(new Operation(chosen.invocation, Operation.NEVER, lost));
+        operations.add(new Operation(chosen.invocation, Operations.NEVER, lost));
       } else {
         Call told = random.nextDouble() < lies ? answer(chosen.phrase, random) : chosen.call;
         operations.add(new Operation(chosen.invocation, event++, told));

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.Model;
-import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
-import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm.Conclusion;
+import dev.faultline.checkers.linearizability.ObjectAlgorithm;
+import dev.faultline.checkers.linearizability.ObjectAlgorithm.Conclusion;
+import dev.faultline.checkers.linearizability.Violation;
+import dev.faultline.checkers.linearizability.Violation.Explanation;
 import dev.faultline.checkers.linearizability.operations.Operations;
-import dev.faultline.checkers.linearizability.operations.Violation;
-import dev.faultline.checkers.linearizability.operations.Violation.Explanation;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import java.io.IOException;
 import java.nio.file.Files;

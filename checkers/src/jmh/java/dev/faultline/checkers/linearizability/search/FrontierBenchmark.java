@@ -1,6 +1,7 @@
 package dev.faultline.checkers.linearizability.search;
 
 import dev.faultline.checkers.linearizability.Models;
+import dev.faultline.checkers.linearizability.OperationEncoder;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -48,7 +49,8 @@ public class FrontierBenchmark {
   @Setup(Level.Trial)
   public void prepare() {
     Random random = new Random(1);
-    Operations none = Operations.of(Models.named("cas-register").orElseThrow(), List.of());
+    Operations none =
+        OperationEncoder.encode(Models.named("cas-register").orElseThrow(), List.of());
     layout = new ConfigurationLayout(new Timeline(none), false);
     for (int i = 0; i < CONFIGURATIONS; i++) {
       long may = random.nextInt(1 << 16);

@@ -1,23 +1,16 @@
 package dev.faultline.checkers.linearizability.operations;
 
-import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The operations of one key in columnar form, sorted by invocation. The arrays must not be
  * modified.
  *
  * @param invocations the history index of each invocation, in ascending order
- * @param completions the history index of each completion, or {@link Operation#NEVER}
+ * @param completions the history index of each completion, or {@link #NEVER}
  * @param calls the number of each call in the state space
  * @param limits the limits that algorithms should poll while iterating over the operations
  */
@@ -25,54 +18,12 @@ import org.jspecify.annotations.Nullable;
 public record Operations(
     StateSpace space, int[] invocations, int[] completions, int[] calls, Limits limits) {
 
-  private static final int COLUMNS = 3;
-
-  /** Encodes {@code operations}, which must be sorted by invocation. */
-  public static Operations of(Model<?> model, List<Operation> operations) {
-    return of(model, operations.size(), operations::get, Limits.NONE);
-  }
-
   /**
-   * Encodes up to {@code count} operations, which must be sorted by invocation, skipping nulls. It
-   * tries the register encoding first, and requests the operations a second time if one of them is
-   * not a register access.
+   * The completion index of an indeterminate operation, which may take effect at any later time.
    */
-  static Operations of(
-      Model<?> model, int count, IntFunction<@Nullable Operation> operations, Limits limits) {
-    Operations register =
-        model.initial() instanceof Json initial
-            ? encode(new RegisterSpace(model, initial), count, operations, limits)
-            : null;
-    return register == null
-        ? Objects.requireNonNull(encode(new ModelSpace<>(model), count, operations, limits))
-        : register;
-  }
+  public static final int NEVER = Integer.MAX_VALUE;
 
-  private static @Nullable Operations encode(
-      StateSpace space, int count, IntFunction<@Nullable Operation> operations, Limits limits) {
-    int size = 0;
-    int[] invocations = new int[count];
-    int[] completions = new int[count];
-    int[] calls = new int[count];
-    for (int i = 0; i < count; i++) {
-      limits.checkPeriodically(i);
-      Operation operation = operations.apply(i);
-      if (operation != null) {
-        invocations[size] = operation.invocation();
-        completions[size] = operation.completion();
-        calls[size] = space.number(operation.call());
-        if (calls[size++] == RegisterSpace.NO_ACCESS) {
-          return null;
-        }
-      }
-    }
-    return new Operations(
-        space,
-        Arrays.copyOf(invocations, size),
-        Arrays.copyOf(completions, size),
-        Arrays.copyOf(calls, size),
-        limits);
-  }
+  private static final int COLUMNS = 3;
 
   public int size() {
     return invocations.length;
@@ -98,15 +49,6 @@ public record Operations(
 
   public int call(int operation) {
     return calls[operation];
-  }
-
-  /**
-   * Returns the {@code Call} of an operation. Not available for registers, whose calls are stored
-   * only as numbers. Also polls the deadline, so that loops over the operations can be cancelled.
-   */
-  public Call callOf(int operation) {
-    limits.checkPeriodically(operation);
-    return ((ModelSpace<?>) space).call(calls[operation]);
   }
 
   /**
@@ -143,14 +85,14 @@ public record Operations(
 
   /**
    * Returns the indexes below {@code count} sorted by {@code key}, omitting those whose key is
-   * {@link Operation#NEVER}.
+   * {@link #NEVER}.
    */
   public static int[] sorted(int count, IntUnaryOperator key) {
     long[] keys = new long[count];
     int length = 0;
     for (int i = 0; i < count; i++) {
       long sortKey = key.applyAsInt(i);
-      if (sortKey != Operation.NEVER) {
+      if (sortKey != NEVER) {
         keys[length++] = sortKey << Integer.SIZE | i;
       }
     }
@@ -183,7 +125,7 @@ public record Operations(
   }
 
   public boolean isIndeterminate(int operation) {
-    return completions[operation] == Operation.NEVER;
+    return completions[operation] == NEVER;
   }
 
   public boolean hasCompletedOperation() {
@@ -217,7 +159,7 @@ public record Operations(
             .toArray();
     for (int i : indexes) {
       if (completions[i] > event) {
-        knownCompletions[i] = Operation.NEVER;
+        knownCompletions[i] = NEVER;
         knownCalls[i] = space.asIndeterminate(calls[i]);
       }
     }

@@ -2,9 +2,6 @@ package dev.faultline.checkers.linearizability.operations;
 
 import dev.faultline.checkers.history.LongTable;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.linearizability.Call;
-import dev.faultline.checkers.linearizability.Model;
-import dev.faultline.checkers.linearizability.RegisterAccess;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,27 +13,21 @@ import org.jspecify.annotations.Nullable;
  * The state space of a register. Its states are its values, numbered in order of appearance; the
  * initial value is number 0.
  *
- * <p>A call is identified by the values that it requires, excludes and writes ({@code needs},
- * {@code refutes} and {@code leaves}), not by its function or outcome. An acknowledged write and an
- * indeterminate write of the same value are the same call.
+ * <p>A call is identified by the values that it requires, excludes and writes, not by its function
+ * or outcome. An acknowledged write and an indeterminate write of the same value are the same call.
  */
 public final class RegisterSpace implements StateSpace {
 
   /**
-   * The absence of a value: "any" in {@code needs}, "none" in {@code refutes} and "no change" in
-   * {@code leaves}.
+   * The absence of a value: "any" in {@code requires}, "none" in {@code excludes} and "no change"
+   * in {@code writes}.
    */
   public static final int NONE = -1;
-
-  /** The number returned for a call that is not a register access. */
-  static final int NO_ACCESS = -3;
 
   private static final int INITIAL_CALLS = 16;
 
   /** The estimated memory per entry of the hash map, including object headers. */
   private static final long VALUE_BYTES = 100;
-
-  private final Model<?> model;
 
   /**
    * The numbers of integer values. They have a primitive table because workloads write millions of
@@ -59,19 +50,15 @@ public final class RegisterSpace implements StateSpace {
 
   private int size;
 
-  RegisterSpace(Model<?> model, Json initial) {
-    this.model = model;
+  public RegisterSpace(Json initial) {
     int unused = valueNumber(initial);
   }
 
-  @Override
-  public int number(Call call) {
-    RegisterAccess access = model.access(call);
-    if (access == null) {
-      return NO_ACCESS;
-    }
-    return number(
-        valueNumber(access.needs()), valueNumber(access.refutes()), valueNumber(access.leaves()));
+  /**
+   * Returns the number of the call with these values, each of which is null if it does not apply.
+   */
+  public int number(@Nullable Json required, @Nullable Json excluded, @Nullable Json written) {
+    return callNumber(valueNumber(required), valueNumber(excluded), valueNumber(written));
   }
 
   private int valueNumber(@Nullable Json json) {
@@ -90,7 +77,7 @@ public final class RegisterSpace implements StateSpace {
     return valueCount++;
   }
 
-  private int number(int required, int excluded, int written) {
+  private int callNumber(int required, int excluded, int written) {
     // A call that excludes a value neither requires nor writes one.
     long key = excluded == NONE ? (required + 1L) << Integer.SIZE | (written + 1L) : -1L - excluded;
     int existing = calls.get(key);
@@ -136,7 +123,7 @@ public final class RegisterSpace implements StateSpace {
    * if it writes nothing.
    */
   public int unconditional(int call) {
-    return writes[call] == NONE ? call : number(NONE, NONE, writes[call]);
+    return writes[call] == NONE ? call : callNumber(NONE, NONE, writes[call]);
   }
 
   @Override
@@ -197,7 +184,7 @@ public final class RegisterSpace implements StateSpace {
     return isReadOnly(call) ? NONE : writes[call];
   }
 
-  int callCount() {
+  public int callCount() {
     return size;
   }
 }

@@ -1,21 +1,14 @@
 package dev.faultline.checkers.linearizability.operations;
 
-import dev.faultline.checkers.linearizability.Call;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The states of an object and the distinct calls of one history, encoded as integers. */
-public sealed interface StateSpace permits RegisterSpace, ModelSpace {
+public interface StateSpace {
 
   int IMPOSSIBLE = -1;
   int INITIAL = 0;
-
-  /**
-   * Returns the number of {@code call}; equivalent calls have the same number. A register's state
-   * space returns {@link RegisterSpace#NO_ACCESS} for a call that is not a register access.
-   */
-  int number(Call call);
 
   /** Returns the number of the indeterminate version of {@code call}, which has no result. */
   int asIndeterminate(int call);

@@ -1,8 +1,7 @@
 /**
  * The general search for a linearization of one key's operations, which works for every model.
  *
- * <p>The entry point is {@link dev.faultline.checkers.linearizability.search.Linearization}. It
- * tries the model's specialized algorithm first, and searches if that is undecided. The parent
+ * <p>The entry point is {@link dev.faultline.checkers.linearizability.search.Search}. The parent
  * package's documentation explains the search.
  *
  * <p>{@code OracleTest} and {@code ModelOracleTest} compare it with a brute-force search of all

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.Models;
+import dev.faultline.checkers.linearizability.Operation;
+import dev.faultline.checkers.linearizability.OperationEncoder;
 import dev.faultline.checkers.linearizability.Permutations;
 import dev.faultline.checkers.linearizability.UserModels;
 import dev.faultline.checkers.linearizability.Vocabulary;
 import dev.faultline.checkers.linearizability.operations.Limits;
-import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.time.Duration;
 import java.util.List;
@@ -109,7 +110,7 @@ class NarrowWalksTest {
 
   private static FrontierWalk.Outcome walk(
       Model<?> model, List<Operation> operations, FrontierWalk.Policy policy, int width) {
-    Operations all = Operations.of(model, operations);
+    Operations all = OperationEncoder.encode(model, operations);
     Timeline timeline = new Timeline(all);
     ConfigurationLayout layout = new ConfigurationLayout(timeline, false);
     Limits limits = new Limits(System.nanoTime() + Duration.ofMinutes(1).toNanos(), 256 << 20);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.linearizability.OneKey;
+import dev.faultline.checkers.linearizability.OperationEncoder;
 import dev.faultline.checkers.linearizability.Told;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.operations.RegisterSpace;
@@ -65,7 +66,11 @@ class UsefulValuesTest {
     RegisterSpace space = (RegisterSpace) encoded.space();
     Map<String, Integer> numbers = new LinkedHashMap<>();
     for (String value : List.of("null", "1", "2", "3", "4", "5", "6", "7", "9", "68")) {
-      numbers.put(value, space.requires(space.number(Told.call("read -> " + value))));
+      numbers.put(
+          value,
+          space.requires(
+              OperationEncoder.number(
+                  space, OneKey.model("cas-register"), Told.call("read -> " + value))));
     }
     Timeline timeline = new Timeline(encoded);
     ConfigurationLayout layout = new ConfigurationLayout(timeline, false);

@@ -1,0 +1,127 @@
+package dev.faultline.checkers.linearizability;
+
+import dev.faultline.checkers.history.StructuredValues;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.linearizability.operations.Operations;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A model of a counter that starts at 0, with the operations {@code add n}, {@code add-and-get n},
+ * which returns the new sum, and {@code read}. A read of null counts as 0, because a counter may
+ * not exist until it is first updated.
+ *
+ * @param answer how to interpret a number returned by {@code add}
+ */
+record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgorithm {
+
+  /**
+   * What {@code add} returns: nothing meaningful, the sum before the addition, or the sum after it.
+   */
+  public enum Answer {
+    NOTHING(""),
+    SUM_BEFORE("=before"),
+    SUM_AFTER("=after");
+
+    private final String parameter;
+
+    Answer(String parameter) {
+      this.parameter = parameter;
+    }
+  }
+
+  /** Creates a counter that ignores the results of {@code add}. */
+  public Counter() {
+    this(Answer.NOTHING);
+  }
+
+  private static final String ADD = "add";
+  private static final String ADD_AND_GET = "add-and-get";
+  static final String READ = "read";
+
+  @Override
+  public String name() {
+    return "counter" + answer.parameter;
+  }
+
+  @Override
+  public Long initial() {
+    return 0L;
+  }
+
+  @Override
+  public Json observed(Json value, Json.@Nullable Obj meta) {
+    Json content = StructuredValues.unwrapped(value);
+    return content instanceof Json.Int ? content : value;
+  }
+
+  @Override
+  public Call normalize(Call call, int process) {
+    return isReadOnly(call) && call.answer() == Call.Answer.OK && call.result() instanceof Json.Null
+        ? new Call(call.f(), call.argument(), Json.of(0), call.answer())
+        : call;
+  }
+
+  @Override
+  public @Nullable Long step(Long state, Call call) {
+    long next =
+        call.argument() instanceof Json.Int(long amount) && !isReadOnly(call)
+            ? state + amount
+            : state;
+    return revealsSum(call) && !sum(call).equals(Json.of(next)) ? null : (Long) next;
+  }
+
+  /** Returns whether the result of {@code call} reveals the counter's value. */
+  boolean revealsSum(Call call) {
+    return call.answer() == Call.Answer.OK
+        && (!call.f().equals(ADD)
+            || (answer != Answer.NOTHING && call.result() instanceof Json.Int));
+  }
+
+  /**
+   * Returns the counter's value after {@code call}, whose result must {@linkplain #revealsSum
+   * reveal} it.
+   */
+  Json sum(Call call) {
+    return call.f().equals(ADD)
+            && answer == Answer.SUM_BEFORE
+            && call.argument() instanceof Json.Int(long amount)
+            && call.result() instanceof Json.Int(long before)
+        ? Json.of(before + amount)
+        : call.result();
+  }
+
+  @Override
+  public Conclusion decide(Operations operations) {
+    return new CounterBounds(this, operations).decide();
+  }
+
+  @Override
+  public boolean isReadOnly(Call call) {
+    return call.f().equals(READ);
+  }
+
+  @Override
+  public boolean isBlind(Call call) {
+    return call.f().equals(ADD) && !revealsSum(call);
+  }
+
+  @Override
+  public @Nullable String problem(Call call) {
+    return switch (call.f()) {
+      case READ ->
+          call.result() instanceof Json.Obj || call.result() instanceof Json.Array
+              ? "a read of a counter must return a number, not "
+                  + JsonWriter.toString(call.result())
+              : null;
+      case ADD, ADD_AND_GET ->
+          call.argument() instanceof Json.Int
+              ? null
+              : "the value of "
+                  + call.f()
+                  + " must be an integer, not "
+                  + JsonWriter.toString(call.argument());
+      default -> UnsupportedCallException.unknownFunction(name(), call);
+    };
+  }
+}

@@ -1,0 +1,145 @@
+package dev.faultline.checkers.linearizability;
+
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.history.Synonyms;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.linearizability.operations.Limits;
+import dev.faultline.checkers.linearizability.operations.Operations;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations of one key, converted for a model either individually or to columnar form.
+ *
+ * @param invocations the indexes of the key's invocations in {@code history}
+ */
+@SuppressWarnings("ArrayRecordComponent") // It is never compared.
+public record KeyHistory(History history, Model<?> model, int[] invocations) {
+
+  /**
+   * Groups the invocation indexes of {@code history} by key, with keys in order of first
+   * appearance.
+   */
+  public static int[][] invocationsByKey(History history, Limits limits) {
+    int[] counts = new int[history.keyCount()];
+    int[] byAppearance = new int[counts.length]; // Possibly millions of keys.
+    int keys = 0;
+    for (int i = 0; i < history.size(); i++) {
+      limits.checkPeriodically(i);
+      if (history.type(i) == EventType.INVOKE && counts[history.keyNumber(i)]++ == 0) {
+        byAppearance[keys++] = history.keyNumber(i);
+      }
+    }
+    int[][] invocations = new int[counts.length][];
+    Arrays.setAll(invocations, key -> new int[counts[key]]);
+    for (int i = history.size() - 1; i >= 0; i--) {
+      limits.checkPeriodically(i);
+      if (history.type(i) == EventType.INVOKE) {
+        invocations[history.keyNumber(i)][--counts[history.keyNumber(i)]] = i;
+      }
+    }
+    return Arrays.stream(byAppearance, 0, keys)
+        .mapToObj(key -> invocations[key])
+        .toArray(int[][]::new);
+  }
+
+  /**
+   * Encodes the operations in columnar form, omitting those that do not constrain a linearization.
+   *
+   * @throws UnsupportedCallException if the model does not support an operation, even a failed one
+   */
+  public Operations encode(Limits limits) {
+    return OperationEncoder.encode(
+        model, invocations.length, i -> validatedOperation(invocations[i]), limits);
+  }
+
+  private @Nullable Operation validatedOperation(int invocation) {
+    Operation operation = operation(invocation);
+    String problem = model.problem(operation.call());
+    if (problem != null) {
+      throw new UnsupportedCallException(history.place(invocation), problem);
+    }
+    return constrains(operation) ? operation : null;
+  }
+
+  /**
+   * Returns whether {@code operation} must be linearized, or is indeterminate and could change the
+   * state.
+   */
+  private boolean constrains(Operation operation) {
+    return !operation.isFailed()
+        && !(operation.isIndeterminate() && model.isReadOnly(operation.call()));
+  }
+
+  /**
+   * Returns all operations in invocation order, including those that {@linkplain Operation#isFailed
+   * failed}.
+   */
+  public List<Operation> all(Limits limits) {
+    List<Operation> all = new ArrayList<>(invocations.length);
+    for (int invocation : invocations) {
+      limits.checkPeriodically(all.size());
+      all.add(operation(invocation));
+    }
+    return all;
+  }
+
+  /**
+   * Returns the operation invoked at index {@code invocation}, even if it {@linkplain
+   * Operation#isFailed failed}.
+   */
+  public Operation operation(int invocation) {
+    int completion = history.counterpart(invocation);
+    EventType completionType = completion < 0 ? EventType.INFO : history.type(completion);
+    Json value = completionType == EventType.OK ? history.value(completion) : Json.NULL;
+    Call.Answer answer =
+        switch (completionType) {
+          case OK -> isRefused(invocation, value) ? Call.Answer.REFUSED : Call.Answer.OK;
+          case FAIL -> isRefused(completion) ? Call.Answer.REFUSED : Call.Answer.UNKNOWN;
+          case INFO, INVOKE -> Call.Answer.UNKNOWN;
+        };
+    Json observed =
+        answer == Call.Answer.OK ? model.observed(value, history.meta(completion)) : Json.NULL;
+    Call recorded = new Call(history.f(invocation), history.value(invocation), observed, answer);
+    Call call = normalize(model, recorded, history.process(invocation));
+    boolean isIgnored = answer == Call.Answer.REFUSED && !model.observesRefusals(call);
+    return new Operation(
+        invocation,
+        completionType == EventType.INFO ? Operations.NEVER : completion,
+        isIgnored ? Operation.asIndeterminate(call) : call);
+  }
+
+  /**
+   * Returns whether the model treats the result {@code result} of an {@code ok} completion as a
+   * refusal.
+   */
+  private boolean isRefused(int invocation, Json result) {
+    String function = Synonyms.canonical(history.f(invocation));
+    return model.isRefused(new Call(function, history.value(invocation), result, Call.Answer.OK));
+  }
+
+  private boolean isRefused(int failure) {
+    OperationError error = history.error(failure);
+    return error != null && error.code().equals(OperationError.COMPARE_FAILED);
+  }
+
+  /**
+   * Normalizes a call by {@code process} for {@code model}. If the model does not support the call
+   * as recorded, tries the function's {@linkplain Synonyms canonical name}.
+   */
+  public static Call normalize(Model<?> model, Call call, int process) {
+    Call normalized = model.normalize(call, process);
+    String canonical = Synonyms.canonical(call.f());
+    if (canonical.equals(call.f()) || model.problem(normalized) == null) {
+      return normalized;
+    }
+    Json argument = Synonyms.argument(call.f(), call.argument());
+    Call other =
+        model.normalize(new Call(canonical, argument, call.result(), call.answer()), process);
+    return model.problem(other) == null ? other : normalized;
+  }
+}

@@ -1,0 +1,115 @@
+package dev.faultline.checkers.linearizability;
+
+import dev.faultline.checkers.linearizability.ObjectAlgorithm.Conclusion;
+import dev.faultline.checkers.linearizability.ObjectAlgorithm.Contradiction;
+import dev.faultline.checkers.linearizability.ObjectAlgorithm.Ordered;
+import dev.faultline.checkers.linearizability.operations.Operations;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Decides linearizability of a lock or semaphore that does not track owners, in O(n log n).
+ *
+ * <p>All acquisitions are interchangeable, and so are all releases. At every point, acquisitions
+ * minus releases must be between 0 and {@code permits}. The algorithm processes events in order and
+ * linearizes an operation only at its completion. If necessary, it first linearizes the operation
+ * of the other kind in flight that completes earliest, with indeterminate ones last. A postponed
+ * operation can still be linearized later, and of two interchangeable operations the one that
+ * completes first can replace the other. This greedy choice is therefore as good as any: if it
+ * fails, no linearization exists.
+ *
+ * <p>The witness of a contradiction is an interval in which the operations of one kind outnumber,
+ * by more than the number of permits, all operations of the other kind that could have taken effect
+ * in it.
+ */
+final class LockOrder {
+
+  private final Operations operations;
+  private final int permits;
+
+  /** The acquisitions in flight that have not been linearized, in order of completion. */
+  private final NavigableSet<Integer> acquisitions;
+
+  private final NavigableSet<Integer> releases;
+  private final List<Integer> order = new ArrayList<>();
+  private int held;
+
+  LockOrder(Operations operations, int permits) {
+    this.operations = operations;
+    this.permits = permits;
+    Comparator<Integer> byCompletion =
+        Comparator.<Integer>comparingInt(operations::completion)
+            .thenComparing(Comparator.naturalOrder());
+    acquisitions = new TreeSet<>(byCompletion);
+    releases = new TreeSet<>(byCompletion);
+  }
+
+  Conclusion decide() {
+    for (int event : operations.events()) {
+      int operation = event >> 1;
+      boolean acquires = acquires(operation);
+      if (!Operations.isCompletion(event)) {
+        boolean unused = inFlight(acquires).add(operation);
+      } else if (inFlight(acquires).remove(operation)) {
+        if (held == (acquires ? permits : 0)) {
+          Integer other = inFlight(!acquires).pollFirst();
+          if (other == null) {
+            return surplusWitness(operation);
+          }
+          linearize(other);
+        }
+        linearize(operation);
+      }
+    }
+    return new Ordered(() -> order.stream().mapToInt(operation -> operation).toArray());
+  }
+
+  private boolean acquires(int operation) {
+    return ModelSpace.callOf(operations, operation).f().equals(Lock.ACQUIRE);
+  }
+
+  private NavigableSet<Integer> inFlight(boolean acquires) {
+    return acquires ? acquisitions : releases;
+  }
+
+  private void linearize(int operation) {
+    held += acquires(operation) ? 1 : -1;
+    order.add(operation);
+  }
+
+  /**
+   * Returns the operations in the latest interval with too many operations of the same kind as
+   * {@code blocked}. If the contradiction depends on the initial state, returns all operations
+   * linearized so far and {@code blocked}.
+   */
+  private Contradiction surplusWitness(int blocked) {
+    int end = operations.completion(blocked);
+    int[] events = operations.events();
+    List<Integer> witness = new ArrayList<>();
+    for (int i = 0; i < operations.size(); i++) {
+      if (acquires(i) != acquires(blocked)
+          && operations.invocation(i) < end
+          && operations.completion(i) > end) {
+        witness.add(i);
+      }
+    }
+    int surplus = -witness.size();
+    for (int at = events.length - 1; at >= 0 && surplus <= permits; at--) {
+      int operation = events[at] >> 1;
+      boolean sameKind = acquires(operation) == acquires(blocked);
+      // Operations of the same kind must be invoked within the interval; the others need only
+      // complete in it.
+      if (operations.completion(operation) <= end
+          && sameKind != Operations.isCompletion(events[at])) {
+        witness.add(operation);
+        surplus += sameKind ? 1 : -1;
+      }
+    }
+    return Contradiction.of(
+        surplus > permits ? witness.stream() : Stream.concat(order.stream(), Stream.of(blocked)));
+  }
+}

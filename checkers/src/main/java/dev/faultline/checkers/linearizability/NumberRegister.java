@@ -1,0 +1,101 @@
+package dev.faultline.checkers.linearizability;
+
+import dev.faultline.checkers.json.Json;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A model of a register that is also a counter, like a Redis key. It supports the operations of
+ * {@link Register}, and {@code add n} as in {@link Counter}.
+ *
+ * <p>Such stores keep numbers as strings, and a client may see an absent key as 0 or an empty
+ * string. This model therefore treats {@code "5"} as 5, and null and the empty string as 0.
+ *
+ * @param counter the counter model that interprets the results of additions
+ */
+record NumberRegister(Counter counter) implements BuiltInModel<Json> {
+
+  private static final Register REGISTER = new Register("number-register", true, Json.of(0));
+  private static final int MAX_DIGITS = 18;
+
+  @Override
+  public String name() {
+    return counter.name().replace("counter", REGISTER.name());
+  }
+
+  @Override
+  public Json initial() {
+    return REGISTER.initial();
+  }
+
+  @Override
+  public Call normalize(Call call, int process) {
+    Call normalized = REGISTER.normalize(call, process);
+    boolean isRead = normalized.f().equals("read");
+    return new Call(
+        normalized.f(),
+        isRead ? normalized.argument() : toNumber(normalized.argument()),
+        normalized.answer() == Call.Answer.OK
+                && (isRead
+                    || (isAddition(normalized) && !(normalized.result() instanceof Json.Null)))
+            ? toNumber(normalized.result())
+            : normalized.result(),
+        normalized.answer());
+  }
+
+  private static Json toNumber(Json value) {
+    return switch (value) {
+      case Json.Null unused -> Json.of(0);
+      case Json.Text(String text) when text.isEmpty() -> Json.of(0);
+      case Json.Text(String text)
+          when text.length() <= MAX_DIGITS && text.matches("0|-?[1-9][0-9]*") ->
+          Json.of(Long.parseLong(text));
+      case Json.Array(List<Json> values) ->
+          new Json.Array(values.stream().map(NumberRegister::toNumber).toList());
+      default -> value;
+    };
+  }
+
+  @Override
+  public @Nullable Json step(Json state, Call call) {
+    if (!isAddition(call)) {
+      return REGISTER.step(state, call);
+    }
+    Long sum = state instanceof Json.Int(long value) ? counter.step(value, call) : null;
+    return sum == null ? null : Json.of(sum);
+  }
+
+  private boolean isAddition(Call call) {
+    return !counter.isReadOnly(call) && counter.problem(call) == null;
+  }
+
+  @Override
+  public boolean observesRefusals(Call call) {
+    return REGISTER.observesRefusals(call);
+  }
+
+  @Override
+  public boolean isRefused(Call call) {
+    return REGISTER.isRefused(call);
+  }
+
+  @Override
+  public boolean isReadOnly(Call call) {
+    return !isAddition(call) && REGISTER.isReadOnly(call);
+  }
+
+  @Override
+  public boolean isBlind(Call call) {
+    return call.f().equals("write");
+  }
+
+  @Override
+  public boolean overwrites(Call call) {
+    return isBlind(call);
+  }
+
+  @Override
+  public @Nullable String problem(Call call) {
+    return isAddition(call) ? null : REGISTER.problem(call);
+  }
+}

@@ -1,0 +1,373 @@
+package dev.faultline.checkers.linearizability;
+
+import dev.faultline.checkers.faults.Disruptions;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.linearizability.Violation.Explanation;
+import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Classifies a register's linearizability violation as a named anomaly, such as a stale read or a
+ * lost update.
+ *
+ * <p>Throughout this class, {@code blocked} is the operation that cannot be linearized and {@code
+ * seen} is the value that it observed.
+ */
+final class RegisterAnomalies {
+
+  /** The maximum size of a counterexample to classify. Larger ones match no named anomaly. */
+  private static final int MAX_COUNTEREXAMPLE_SIZE = 100;
+
+  private final Model<?> model;
+  private final List<Operation> all;
+  private final Violation violation;
+  private final OperationFormatter formatter;
+  private final Operation blocked;
+  private final Json observed;
+  private final boolean wasInitial;
+
+  private RegisterAnomalies(Model<?> model, Violation violation) {
+    this.model = model;
+    this.violation = violation;
+    all = violation.nonFailed();
+    formatter = violation.formatter();
+    blocked = violation.blocked();
+    observed = Objects.requireNonNullElse(requiredValue(blocked), Json.NULL);
+    wasInitial = observed.equals(model.initial());
+  }
+
+  /**
+   * Returns an explanation for the most specific anomaly that matches {@code violation}, if any.
+   */
+  public static Optional<Explanation> find(Model<?> model, Violation violation) {
+    return violation.counterexample().size() > MAX_COUNTEREXAMPLE_SIZE
+        ? Optional.empty()
+        : new RegisterAnomalies(model, violation).find();
+  }
+
+  private Optional<Explanation> find() {
+    if (requiredValue(blocked) == null) {
+      return lostUpdate();
+    }
+    if (!wasInitial && writersBefore().findAny().isEmpty()) {
+      return abortedRead()
+          .or(this::futureRead)
+          .or(() ->
+              Explanation.of(
+                  ObjectAnomaly.GARBAGE_READ,
+                  formatter.describe(blocked) + ", but no client wrote that value"));
+    }
+    return lostUpdate().or(() -> overwriter().map(this::missedWrite)).or(this::nonMonotonicRead);
+  }
+
+  /**
+   * Detects a lost update: two operations replaced a value that the register held only once.
+   * Neither has to be the blocked operation, which is often a read of a value that one of them
+   * wrote.
+   */
+  private Optional<Explanation> lostUpdate() {
+    // The kept operations lack results that arrived after the blocked one completed, so look them
+    // up in the full list.
+    Set<Integer> counterexample =
+        violation.counterexample().stream().map(Operation::invocation).collect(Collectors.toSet());
+    Map<Json, List<Operation>> changes = new LinkedHashMap<>();
+    for (Operation operation : all) {
+      Json found = requiredValue(operation);
+      if (counterexample.contains(operation.invocation())
+          && found != null
+          && operation.call().answer() == Call.Answer.OK
+          && writtenValue(operation) != null
+          && !found.equals(writtenValue(operation))) {
+        changes.computeIfAbsent(found, unused -> new ArrayList<>()).add(operation);
+      }
+    }
+    return changes.entrySet().stream()
+        .filter(change -> change.getValue().size() > 1)
+        .flatMap(change ->
+            lostUpdate(change.getKey(), change.getValue().get(0), change.getValue().get(1))
+                .stream())
+        .findFirst();
+  }
+
+  private Optional<Explanation> lostUpdate(Json value, Operation first, Operation second) {
+    int lastCompletion = Math.max(first.completion(), second.completion());
+    List<Operation> writers =
+        writers(value).filter(o -> o.invocation() < lastCompletion).limit(2).toList();
+    if (writers.size() + (value.equals(model.initial()) ? 1 : 0) > 1) {
+      return Optional.empty();
+    }
+    String sentence =
+        "%s and %s; both succeeded, but %s was %s only once"
+            .formatted(
+                formatter.describe(first),
+                formatter.describe(second),
+                formatter.registerName(first),
+                OperationFormatter.formatContent(value));
+    Operation later = first.completion() > second.completion() ? first : second;
+    return Optional.of(new Explanation(ObjectAnomaly.LOST_UPDATE, sentence, writers, later));
+  }
+
+  /** Detects an aborted read: the value was written only by an operation that definitely failed. */
+  private Optional<Explanation> abortedRead() {
+    return violation.failed().stream()
+        .filter(o -> observed.equals(writtenValue(o)) && o.invocation() < blocked.completion())
+        .max(Comparator.comparingInt(Operation::invocation))
+        .map(failed ->
+            new Explanation(
+                ObjectAnomaly.ABORTED_READ,
+                "%s, but %s's write of that value %s"
+                    .formatted(
+                        formatter.describe(blocked),
+                        formatter.client(failed.invocation()),
+                        formatter.describeFailure(failed)),
+                List.of(failed)));
+  }
+
+  private Optional<Explanation> futureRead() {
+    return writers()
+        .min(Comparator.comparingInt(Operation::invocation))
+        .map(writer ->
+            new Explanation(
+                ObjectAnomaly.FUTURE_READ,
+                "%s, %s before the first write of that value began"
+                    .formatted(
+                        formatter.describe(blocked),
+                        formatter.timeBetween(blocked.completion(), writer.invocation())),
+                List.of(writer)));
+  }
+
+  /**
+   * Names a read that missed the acknowledged {@code write}. It is a stale read unless the history
+   * shows that the register itself went back, and not merely one replica.
+   */
+  private Explanation missedWrite(Operation write) {
+    int rewritten =
+        writers()
+            .filter(o -> !o.precedes(write))
+            .mapToInt(Operation::invocation)
+            .min()
+            .orElse(Integer.MAX_VALUE);
+    List<Operation> misses =
+        readers(observed).filter(o -> write.precedes(o) && o.completion() < rewritten).toList();
+    boolean wasRead = readers(valueOf(write)).findAny().isPresent();
+    boolean othersMissed = misses.stream().anyMatch(o -> !process(o).equals(process(blocked)));
+    Optional<Operation> nextObservation = observationAfterRevival(write).filter(misses::contains);
+    // Earlier releases considered neither nodes nor restarts.
+    ObjectAnomaly legacyKind =
+        !wasRead && othersMissed && !alternates(write)
+            ? ObjectAnomaly.LOST_WRITE
+            : nextObservation.isPresent() ? ObjectAnomaly.REVIVED_VALUE : ObjectAnomaly.STALE_READ;
+
+    Set<String> nodes = nodesOf(all);
+    Set<String> staleNodes = nodesOf(misses);
+    // If the history names no nodes, each client may have a replica of its own.
+    boolean allMissed =
+        nodes.isEmpty() ? othersMissed : misses.size() > 1 && staleNodes.equals(nodes);
+    long restarted = restartedSince(write, nodes);
+    boolean allRestarted = restarted > 0 && restarted == nodes.size();
+    String sentence = describeAfterAck(write);
+    if ((allRestarted || (allMissed && (nextObservation.isEmpty() || restarted > 0)))
+        && isNeverObservedAgain(write)) {
+      sentence +=
+          ", and no client ever read "
+              + OperationFormatter.text(valueOf(write))
+              + (wasRead ? " again" : "");
+      return new Explanation(ObjectAnomaly.LOST_WRITE, sentence, lastWriter(), null, legacyKind);
+    }
+    if (nextObservation.isPresent() && staleNodes.size() >= Math.min(2, nodes.size())) {
+      List<Operation> writer = lastWriter();
+      sentence +=
+          ", and later operations saw the old value too; "
+              + (writer.isEmpty()
+                  ? "all earlier writes seem to be lost"
+                  : restarted > 0
+                      ? "a node had restarted in between"
+                      : formatter.describeWrite(writer.getFirst())
+                          + " seems to have been applied twice");
+      List<Operation> additional =
+          Stream.concat(writer.stream(), nextObservation.stream()).toList();
+      return new Explanation(ObjectAnomaly.REVIVED_VALUE, sentence, additional, null, legacyKind);
+    }
+    return new Explanation(ObjectAnomaly.STALE_READ, sentence, lastWriter(), null, legacyKind);
+  }
+
+  /** Returns whether nothing that the blocked operation missed was observed from then on. */
+  private boolean isNeverObservedAgain(Operation write) {
+    Set<Json> missed =
+        all.stream()
+            .filter(o ->
+                writtenValue(o) != null
+                    && o.invocation() >= write.invocation()
+                    && o.precedes(blocked))
+            .map(this::valueOf)
+            .collect(Collectors.toSet());
+    return !alternates(blocked)
+        && all.stream()
+            .filter(o -> !o.precedes(blocked) && o.call().answer() == Call.Answer.OK)
+            .noneMatch(o -> observesOtherValue(o) && missed.contains(requiredValue(o)));
+  }
+
+  /** Returns the nodes to which the successful {@code operations} were sent. */
+  private Set<String> nodesOf(List<Operation> operations) {
+    return operations.stream()
+        .filter(o -> o.call().answer() == Call.Answer.OK)
+        .flatMap(o -> Stream.ofNullable(formatter.history().node(o.invocation())))
+        .collect(Collectors.toSet());
+  }
+
+  private long restartedSince(Operation write, Set<String> nodes) {
+    Disruptions faults = Disruptions.of(formatter.history());
+    return nodes.stream()
+        .filter(node -> faults.mayHaveRestarted(node, write.completion(), blocked.completion()))
+        .count();
+  }
+
+  /**
+   * Returns the next observation of {@code seen}, if that value came back and stayed after {@code
+   * write} had been observed.
+   */
+  private Optional<Operation> observationAfterRevival(Operation write) {
+    if (timesWritten() > 1
+        || readers(valueOf(write)).noneMatch(o -> o.precedes(blocked))
+        || readers(valueOf(write)).anyMatch(blocked::precedes)
+        || alternates(blocked)) {
+      return Optional.empty();
+    }
+    return readers(observed)
+        .filter(blocked::precedes)
+        .min(Comparator.comparingInt(Operation::invocation));
+  }
+
+  /**
+   * Returns whether, after {@code since}, another value was observed and then {@code seen} again.
+   * That suggests that one node still has the old value, not that the register reverted to it.
+   */
+  private boolean alternates(Operation since) {
+    int other =
+        all.stream()
+            .filter(o -> since.precedes(o) && o.call().answer() == Call.Answer.OK)
+            .filter(this::observesOtherValue)
+            .mapToInt(Operation::completion)
+            .min()
+            .orElse(Integer.MAX_VALUE);
+    return readers(observed).anyMatch(o -> o.invocation() > other);
+  }
+
+  /**
+   * Detects a non-monotonic read: a newer value was observed before {@code seen}, which was written
+   * only once.
+   */
+  private Optional<Explanation> nonMonotonicRead() {
+    if (timesWritten() > 1) {
+      return Optional.empty();
+    }
+    return violation.counterexample().stream()
+        .filter(o -> o.precedes(blocked) && observesOtherValue(o) && isOlderThan(o))
+        .max(Comparator.comparingInt(Operation::completion))
+        .map(other ->
+            new Explanation(
+                ObjectAnomaly.NONMONOTONIC_READ,
+                describeAfter(other, formatter.describe(other)) + ", which is a newer value",
+                lastWriter()));
+  }
+
+  private String describeAfterAck(Operation write) {
+    return describeAfter(write, formatter.describeWrite(write) + " was acknowledged");
+  }
+
+  private String describeAfter(Operation earlier, String clause) {
+    String time = formatter.timeBetween(earlier.completion(), blocked.invocation());
+    return formatter.describe(blocked) + ", " + time + " after " + clause;
+  }
+
+  private String process(Operation operation) {
+    return formatter.client(operation.invocation());
+  }
+
+  /**
+   * Returns the latest acknowledged write of another value that follows the writes of {@code seen}
+   * and precedes the blocked operation.
+   */
+  private Optional<Operation> overwriter() {
+    // If the value was written only once, its first observation proves that the write had taken
+    // effect, even if that write is indeterminate.
+    int firstSeen =
+        timesWritten() > 1
+            ? Integer.MAX_VALUE
+            : readers(observed).mapToInt(Operation::completion).min().orElse(Integer.MAX_VALUE);
+    return violation.counterexample().stream()
+        .filter(o -> writtenValue(o) != null && !observed.equals(writtenValue(o)))
+        .filter(o -> o.precedes(blocked))
+        .filter(o ->
+            firstSeen < o.invocation() || writersBefore().allMatch(writer -> writer.precedes(o)))
+        .max(Comparator.comparingInt(Operation::completion));
+  }
+
+  private boolean observesOtherValue(Operation operation) {
+    Json found = requiredValue(operation);
+    return found != null && !found.equals(observed) && !observed.equals(writtenValue(operation));
+  }
+
+  /**
+   * Returns whether the register certainly held {@code seen} before {@code other} observed a
+   * different value.
+   */
+  private boolean isOlderThan(Operation other) {
+    return wasInitial
+        || writersBefore().allMatch(writer -> writer.precedes(other))
+        || readers(observed).anyMatch(o -> o.precedes(other));
+  }
+
+  private long timesWritten() {
+    return writersBefore().count() + (wasInitial ? 1 : 0);
+  }
+
+  /**
+   * Returns the last write of {@code seen}, to show where the value came from, or an empty list if
+   * it is only the initial value.
+   */
+  private List<Operation> lastWriter() {
+    return writersBefore().max(Comparator.comparingInt(Operation::invocation)).stream().toList();
+  }
+
+  private Stream<Operation> writersBefore() {
+    return writers().filter(o -> o.invocation() < blocked.completion());
+  }
+
+  private Stream<Operation> writers() {
+    return writers(observed).filter(o -> o.invocation() != blocked.invocation());
+  }
+
+  private Stream<Operation> writers(Json value) {
+    // A compare-and-set from a value to itself does not count as a write.
+    return all.stream()
+        .filter(o -> value.equals(writtenValue(o)) && !value.equals(requiredValue(o)));
+  }
+
+  private @Nullable Json requiredValue(Operation operation) {
+    return operation.access(model).needs();
+  }
+
+  private @Nullable Json writtenValue(Operation operation) {
+    return operation.access(model).leaves();
+  }
+
+  private Stream<Operation> readers(Json value) {
+    return all.stream()
+        .filter(o -> value.equals(requiredValue(o)) && o.call().answer() == Call.Answer.OK);
+  }
+
+  private Json valueOf(Operation write) {
+    return Objects.requireNonNull(writtenValue(write));
+  }
+}

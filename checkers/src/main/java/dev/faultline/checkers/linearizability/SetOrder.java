@@ -1,0 +1,299 @@
+package dev.faultline.checkers.linearizability;
+
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.linearizability.ObjectAlgorithm.Conclusion;
+import dev.faultline.checkers.linearizability.ObjectAlgorithm.Contradiction;
+import dev.faultline.checkers.linearizability.ObjectAlgorithm.Ordered;
+import dev.faultline.checkers.linearizability.Violation.Explanation;
+import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
+import dev.faultline.checkers.linearizability.operations.Operations;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides linearizability of a grow-only set by processing the events in order and linearizing each
+ * operation as late as possible.
+ *
+ * <p>An element is added when its {@code add} completes, or when an operation that observed it
+ * completes. All queries in flight that did not observe it are linearized before that: the smallest
+ * reads first, each after the additions that it observed. The algorithm makes no choices and
+ * linearizes nothing earlier than necessary, so if it fails, no linearization exists.
+ *
+ * <p>If an element is added several times, the first addition counts. An indeterminate addition
+ * took effect if some operation observed its element, and is omitted otherwise. Histories with
+ * removals, or with additions that return whether the set changed, are left undecided.
+ */
+final class SetOrder {
+
+  /**
+   * The result of a query in flight: either the element that a {@code contains} did not find, or
+   * all elements that a read returned.
+   */
+  private record Query(int operation, int explainMissed, @Nullable BitSet found, int size) {
+
+    boolean misses(int element) {
+      return found == null ? explainMissed == element : !found.get(element);
+    }
+  }
+
+  /** Aborts the pass with a contradiction. */
+  private static final class NoOrderException extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+    private final transient Contradiction contradiction;
+
+    NoOrderException(Contradiction contradiction) {
+      super("no order", null, false, false);
+      this.contradiction = contradiction;
+    }
+  }
+
+  private final Operations operations;
+  private final Map<Json, Integer> numbers = new HashMap<>();
+
+  /**
+   * The first addition of each element. {@code causes} records why the element had to be present:
+   * the operation that observed it, and the one whose completion forced the addition.
+   */
+  private final Map<Integer, Integer> additions = new HashMap<>();
+
+  private final Map<Integer, int[]> causes = new HashMap<>();
+  private final BitSet present = new BitSet();
+  private final BitSet linearized = new BitSet();
+  private final List<Query> queries = new ArrayList<>();
+  private final List<Integer> order = new ArrayList<>();
+  private int steps;
+
+  private SetOrder(Operations operations) {
+    this.operations = operations;
+  }
+
+  static Conclusion decide(Operations operations) {
+    SetOrder order = new SetOrder(operations);
+    for (int i = 0; i < operations.size(); i++) {
+      Call call = ModelSpace.callOf(operations, i);
+      boolean isUnsupported = call.answer() == Call.Answer.OK && call.result() instanceof Json.Bool;
+      switch (call.f()) {
+        case SetOfValues.ADD -> order.additions.putIfAbsent(order.number(call.argument()), i);
+        case SetOfValues.CONTAINS -> isUnsupported = false;
+        case SetOfValues.READ -> {}
+        default -> isUnsupported = true;
+      }
+      if (isUnsupported) {
+        return ObjectAlgorithm.UNDECIDED;
+      }
+    }
+    try {
+      for (int event : operations.events()) {
+        order.accept(event >> 1, Operations.isCompletion(event));
+      }
+    } catch (NoOrderException e) {
+      return e.contradiction;
+    }
+    return new Ordered(() -> order.order.stream().mapToInt(one -> one).toArray());
+  }
+
+  private int number(Json element) {
+    operations
+        .limits()
+        .checkPeriodically(steps++); // A single read can be as large as the whole set.
+    return numbers.computeIfAbsent(element, unused -> numbers.size());
+  }
+
+  private void accept(int operation, boolean completes) {
+    Call call = ModelSpace.callOf(operations, operation);
+    if (!completes) {
+      if (call.f().equals(SetOfValues.READ)
+          && call.result() instanceof Json.Array(List<Json> elements)) {
+        BitSet found = new BitSet();
+        elements.forEach(element -> found.set(number(element)));
+        queries.add(new Query(operation, -1, found, elements.size()));
+      } else if (call.result().equals(Json.of(false))) {
+        queries.add(new Query(operation, number(call.argument()), null, 0));
+      }
+      return;
+    }
+    queries.stream()
+        .filter(query -> query.operation() == operation)
+        .findFirst()
+        .ifPresent(query -> linearizeQuery(query, operation));
+    if (call.f().equals(SetOfValues.ADD) || call.result().equals(Json.of(true))) {
+      ensureAdded(number(call.argument()), operation, operation);
+    }
+    linearize(operation);
+  }
+
+  private void linearize(int operation) {
+    if (!linearized.get(operation)) {
+      linearized.set(operation);
+      order.add(operation);
+    }
+  }
+
+  /**
+   * Ensures that {@code element}, which the operation {@code observer} observed, has been added
+   * before the operation {@code completing} completes.
+   */
+  private void ensureAdded(int element, int observer, int completing) {
+    if (present.get(element)) {
+      return;
+    }
+    Integer addition = additions.get(element);
+    if (addition == null || operations.invocation(addition) > operations.completion(completing)) {
+      throw new NoOrderException(
+          (addition == null
+                  ? Contradiction.of(observer)
+                  : Contradiction.of(observer, completing, addition))
+              .withExplainer(
+                  violation -> explainNotAdded(violation, observer, completing, element)));
+    }
+    queries.stream()
+        .filter(query -> query.misses(element))
+        .sorted(Comparator.comparingInt(Query::size))
+        .toList()
+        .forEach(query -> linearizeQuery(query, completing));
+    if (!present.get(element)) {
+      present.set(element);
+      causes.put(element, new int[] {observer, completing});
+      linearize(addition);
+    }
+  }
+
+  /**
+   * Linearizes a query: adds the elements that it observed, and checks that none that it missed is
+   * present.
+   */
+  private void linearizeQuery(Query query, int completing) {
+    if (!queries.remove(query)) {
+      return;
+    }
+    int operation = query.operation();
+    int queryInvocation = operations.invocation(operation);
+    BitSet found = query.found();
+    int conflicting = present.get(Math.max(0, query.explainMissed())) ? query.explainMissed() : -1;
+    if (found != null) {
+      BitSet toAdd = (BitSet) found.clone();
+      toAdd.andNot(present);
+      // Report errors in the result itself before conflicts with other operations.
+      toAdd.stream()
+          .filter(element -> !additions.containsKey(element))
+          .forEach(element -> ensureAdded(element, operation, completing));
+      if (found.cardinality() < query.size()) {
+        throw new NoOrderException(Contradiction.of(operation)); // A duplicate element.
+      }
+      toAdd.stream().forEach(element -> ensureAdded(element, operation, completing));
+      BitSet missed = (BitSet) present.clone();
+      missed.andNot(found);
+      // An element observed before the query was invoked makes the clearest witness.
+      conflicting =
+          missed.stream()
+              .filter(one ->
+                  operations.completion(Objects.requireNonNull(causes.get(one))[0])
+                      < queryInvocation)
+              .findFirst()
+              .orElse(missed.nextSetBit(0));
+    }
+    if (conflicting >= 0) {
+      int[] cause = causes.getOrDefault(conflicting, new int[] {operation, completing});
+      int missed = conflicting;
+      throw new NoOrderException(
+          Contradiction.of(cause[0], cause[1], operation, completing)
+              .withExplainer(
+                  violation -> explainMissed(violation.formatter(), cause[0], operation, missed)));
+    }
+    linearize(operation);
+  }
+
+  /**
+   * Explains that {@code observer} observed an element whose addition was never invoked, or was
+   * invoked only after {@code completing} completed.
+   */
+  private Optional<Explanation> explainNotAdded(
+      Violation violation, int observer, int completing, int element) {
+    OperationFormatter formatter = violation.formatter();
+    Json value = value(element);
+    int observerCompletion = operations.completion(observer);
+    String found =
+        formatter.describeAt(
+                operations.invocation(observer), "read element " + OperationFormatter.text(value))
+            + ", ";
+    List<Operation> adds =
+        violation.nonFailed().stream()
+            .filter(o -> o.call().f().equals(SetOfValues.ADD) && o.call().argument().equals(value))
+            .limit(1)
+            .toList();
+    if (adds.isEmpty()) {
+      return Explanation.of(ObjectAnomaly.GARBAGE_READ, found + "but no client added it");
+    }
+    int added = adds.getFirst().invocation();
+    return added < observerCompletion
+        ? explainMissed(formatter, observer, completing, element)
+        : Optional.of(
+            new Explanation(
+                ObjectAnomaly.FUTURE_READ,
+                found
+                    + formatter.timeBetween(observerCompletion, added)
+                    + " before any client began to add it",
+                adds));
+  }
+
+  /** Explains that {@code later} missed an element that {@code observer} had observed or added. */
+  private Optional<Explanation> explainMissed(
+      OperationFormatter formatter, int observer, int later, int element) {
+    int observerInvocation = operations.invocation(observer);
+    int queryInvocation = operations.invocation(later);
+    String value = OperationFormatter.text(value(element));
+    if (operations.completion(observer) < queryInvocation) {
+      boolean added = ModelSpace.callOf(operations, observer).f().equals(SetOfValues.ADD);
+      return Explanation.of(
+          ObjectAnomaly.MISSING_ELEMENT,
+          "%s, %s after %s"
+              .formatted(
+                  formatter.describeAt(queryInvocation, "did not see element " + value),
+                  formatter.timeBetween(operations.completion(observer), queryInvocation),
+                  added
+                      ? "its addition was acknowledged"
+                      : formatter.client(observerInvocation) + " saw it"));
+    }
+    // A long fork: each of two reads observed an element that the other missed.
+    Set<Json> found = new HashSet<>(elements(observer));
+    return elements(later).stream()
+        .filter(other -> !found.isEmpty() && !found.contains(other))
+        .findFirst()
+        .map(OperationFormatter::text)
+        .flatMap(other -> {
+          String first =
+              formatter.describeAt(observerInvocation, "saw " + value + " but not " + other);
+          String second =
+              formatter.describeAt(queryInvocation, "saw " + other + " but not " + value);
+          return Explanation.of(
+              ObjectAnomaly.LONG_FORK,
+              observer < later ? first + ", and " + second : second + ", and " + first);
+        });
+  }
+
+  /** Returns the elements that a read returned. */
+  private List<Json> elements(int operation) {
+    return ModelSpace.callOf(operations, operation).result()
+            instanceof Json.Array(List<Json> elements)
+        ? elements
+        : List.of();
+  }
+
+  private Json value(int element) {
+    return numbers.entrySet().stream()
+        .filter(entry -> entry.getValue() == element)
+        .findFirst()
+        .orElseThrow()
+        .getKey();
+  }
+}
