@@ -41,7 +41,7 @@ public record Finding(
   }
 
   /**
-   * A type of anomaly. Each checker lists its kinds in an enum. The names of the constants are
+   * A type of anomaly. Each checker lists its kinds in an enum. Their {@linkplain #word labels} are
    * stored and feed the identifiers of findings, so they must not change.
    */
   public interface Kind {

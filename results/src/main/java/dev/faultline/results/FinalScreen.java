@@ -211,7 +211,7 @@ final class FinalScreen {
   /** Returns the last lines of a log, which explain a crash, or the first of other evidence. */
   private static List<String> detailLines(Finding finding, boolean isLog) {
     List<String> lines = finding.lines();
-    boolean areOperations = finding.is(CommandsChecker.Failure.BROKEN_HISTORY);
+    boolean areOperations = finding.is(CommandsChecker.Failure.INVALID_HISTORY);
     int count =
         Math.min(areOperations ? FindingEvidence.MAX_OPERATIONS : MAX_DETAIL_LINES, lines.size());
     return isLog ? lines.subList(lines.size() - count, lines.size()) : lines.subList(0, count);
@@ -260,13 +260,13 @@ final class FinalScreen {
                 + run.operations().format()
                 + (changes == null ? "" : "; " + NumberText.count(changes, "leader change"))));
     RequestRate.of(finished.history())
-        .filter(RequestRate::isShort)
+        .filter(RequestRate::isBelowTarget)
         .ifPresent(rate ->
             screen.text(
                 "rate",
                 "%s operations per second instead of %s: clients were waiting for responses"
                     .formatted(
-                        NumberText.count(rate.reached()), NumberText.count(rate.planned()))));
+                        NumberText.count(rate.achieved()), NumberText.count(rate.planned()))));
     Long recovery = run.recoveryNanos();
     screen.text(
         "recovery",

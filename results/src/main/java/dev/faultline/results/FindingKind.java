@@ -57,7 +57,7 @@ public record FindingKind(
 
   private static final String EXITED = LogsChecker.LogAnomaly.EXITED.word();
   private static final String RECORDED_HISTORY_VIOLATION =
-      CommandsChecker.Failure.BROKEN_HISTORY.word();
+      CommandsChecker.Failure.INVALID_HISTORY.word();
   private static final String NOT_RECOVERED = RecoveryChecker.Failure.NOT_RECOVERED.word();
 
   /** Checkers whose findings carry the name of an assertion, a test command or a rule. */

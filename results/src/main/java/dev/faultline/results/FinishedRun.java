@@ -135,7 +135,7 @@ public record FinishedRun(
         .ifPresent(rate ->
             advice.add(
                 "If the system cannot go faster, lower the rate and run longer: --rate %d --duration 10m."
-                    .formatted(Math.max(1, rate.reached()))));
+                    .formatted(Math.max(1, rate.achieved()))));
     if (summary.harness().overloaded()) {
       advice.add("Run it again on an idle machine, or with a lower --rate and fewer --nodes.");
     }

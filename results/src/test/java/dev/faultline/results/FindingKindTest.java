@@ -189,7 +189,7 @@ class FindingKindTest {
             NO_DETAILS,
             finding(ObjectAnomaly.GARBAGE_READ, "k1: process 1 read 2"),
             finding(ObjectAnomaly.GARBAGE_READ, "k2: process 4 read 7"),
-            finding(ObjectAnomaly.NO_ORDER, "k3: process 3 read 5"));
+            finding(ObjectAnomaly.NOT_LINEARIZABLE, "k3: process 3 read 5"));
     assertThat(FindingKind.allIn(List.of(result)))
         .extracting(FindingKind::violation)
         .containsExactly("garbage-read", "no-order");

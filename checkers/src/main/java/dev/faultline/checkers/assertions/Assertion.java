@@ -4,11 +4,11 @@ import static dev.faultline.checkers.json.Members.member;
 import static dev.faultline.checkers.json.Members.number;
 import static dev.faultline.checkers.json.Members.text;
 
+import dev.faultline.checkers.compat.StoredLabels;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.SyntaxException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -55,27 +55,27 @@ public record Assertion(
     NOTICE;
 
     String label() {
-      return name().toLowerCase(Locale.ROOT);
+      return StoredLabels.of(this);
     }
   }
 
   /** The reported outcome of an assertion. */
   public enum Outcome {
     /** The assertion failed. */
-    BROKEN,
+    FAILED,
     /** The assertion was reached and held. */
     REACHED,
     /** The assertion is declared and should be reached in some run, but has not been yet. */
-    EXPECTED,
+    DECLARED,
     /** The program reported a guidance value. The details are a {@link GuidanceValue}. */
-    NEARER,
+    GUIDANCE,
     /** A report may have been lost. The message gives the reason. */
     UNREADABLE,
     /** The program reported that the system is ready for test commands. */
     SETUP_COMPLETE;
 
     String label() {
-      return name().toLowerCase(Locale.ROOT);
+      return StoredLabels.of(this);
     }
   }
 
@@ -109,7 +109,12 @@ public record Assertion(
         .filter(unused -> isHit(guidance) && !message(guidance).isEmpty())
         .map(guidanceValue ->
             new Assertion(
-                node, Type.GUIDANCE, message(guidance), Outcome.NEARER, "", guidanceValue.json()));
+                node,
+                Type.GUIDANCE,
+                message(guidance),
+                Outcome.GUIDANCE,
+                "",
+                guidanceValue.json()));
   }
 
   /** Returns whether {@code line} appears to be an assertion report, even a malformed one. */
@@ -178,22 +183,22 @@ public record Assertion(
     boolean holds = member(report, "condition").equals(Json.of(true));
     boolean isExpected =
         type != Type.UNREACHABLE && !member(report, "must_hit").equals(Json.of(false));
-    Optional<Outcome> unreached = isExpected ? Optional.of(Outcome.EXPECTED) : Optional.empty();
+    Optional<Outcome> unreached = isExpected ? Optional.of(Outcome.DECLARED) : Optional.empty();
     if (!isHit(report)) {
       return unreached;
     }
     return switch (type) {
-      case ALWAYS -> Optional.of(holds ? Outcome.REACHED : Outcome.BROKEN);
+      case ALWAYS -> Optional.of(holds ? Outcome.REACHED : Outcome.FAILED);
       case SOMETIMES -> holds ? Optional.of(Outcome.REACHED) : unreached;
       case REACHABLE -> Optional.of(Outcome.REACHED);
-      case UNREACHABLE -> Optional.of(Outcome.BROKEN);
+      case UNREACHABLE -> Optional.of(Outcome.FAILED);
       case GUIDANCE, NOTICE -> Optional.empty();
     };
   }
 
   /** Returns the guidance value, if this is a guidance report. */
   public Optional<GuidanceValue> guidanceValue() {
-    return outcome == Outcome.NEARER ? GuidanceValue.of(details) : Optional.empty();
+    return outcome == Outcome.GUIDANCE ? GuidanceValue.of(details) : Optional.empty();
   }
 
   /**
@@ -246,6 +251,8 @@ public record Assertion(
   }
 
   private static <E extends Enum<E>> Optional<E> fromLabel(E[] constants, String label) {
-    return Arrays.stream(constants).filter(one -> one.name().equalsIgnoreCase(label)).findFirst();
+    return Arrays.stream(constants)
+        .filter(one -> StoredLabels.of(one).equalsIgnoreCase(label))
+        .findFirst();
   }
 }

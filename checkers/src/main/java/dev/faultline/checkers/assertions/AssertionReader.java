@@ -58,13 +58,13 @@ public final class AssertionReader {
   public boolean add(Assertion report) {
     String name = report.type() + " " + report.message();
     return switch (report.outcome()) {
-      case BROKEN -> seen.add("broken at " + report.node() + " " + name);
+      case FAILED -> seen.add("broken at " + report.node() + " " + name);
       case REACHED -> seen.size() < MAX_NON_FAILING && seen.add("reached " + name);
-      case EXPECTED ->
+      case DECLARED ->
           seen.size() < MAX_NON_FAILING
               && !seen.contains("reached " + name)
               && seen.add("expected " + name);
-      case NEARER ->
+      case GUIDANCE ->
           report
               .guidanceValue()
               .filter(value -> recordIfCloser(report.message(), value))

@@ -9,6 +9,7 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.assertions.Assertion.Outcome;
+import dev.faultline.checkers.compat.StoredLabels;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
@@ -46,7 +47,7 @@ public final class AssertionsChecker implements Checker {
   /** The ways in which an assertion can fail. */
   public enum Failure implements Finding.Kind {
     /** A condition that must always hold was false. */
-    BROKEN_ASSERTION("Assertion failed"),
+    FAILED_ASSERTION("Assertion failed"),
     /** Code that is marked as unreachable was executed. */
     REACHED_UNREACHABLE("Unreachable code reached");
 
@@ -54,6 +55,11 @@ public final class AssertionsChecker implements Checker {
 
     Failure(String title) {
       this.title = title;
+    }
+
+    @Override
+    public String word() {
+      return StoredLabels.of(this);
     }
 
     @Override
@@ -102,13 +108,13 @@ public final class AssertionsChecker implements Checker {
             .findFirst()
             .map(AssertionsChecker::lostReportReason);
     reports.removeIf(report ->
-        report.assertion.outcome() == Outcome.NEARER
+        report.assertion.outcome() == Outcome.GUIDANCE
             || report.assertion.type() == Assertion.Type.NOTICE);
     Map<String, List<Report>> failures = new LinkedHashMap<>();
     SortedMap<String, Json> reached = new TreeMap<>();
     for (Report report : reports) {
       String message = report.assertion.message();
-      if (report.assertion.outcome() == Outcome.BROKEN) {
+      if (report.assertion.outcome() == Outcome.FAILED) {
         failures.computeIfAbsent(message, unused -> new ArrayList<>()).add(report);
       } else if (report.assertion.outcome() == Outcome.REACHED) {
         reached.put(message, Json.of(true));
@@ -192,7 +198,7 @@ public final class AssertionsChecker implements Checker {
    *
    * @param atNanos when it was reported, in nanoseconds since the start of the run
    */
-  public record BestGuidance(GuidanceValue nearness, long atNanos) {}
+  public record BestGuidance(GuidanceValue value, long atNanos) {}
 
   /** Returns the best guidance value from any program, by message. */
   public static SortedMap<String, BestGuidance> bestGuidance(History history) {
@@ -208,7 +214,7 @@ public final class AssertionsChecker implements Checker {
                           assertion.message(),
                           new BestGuidance(guidance, timeNanos),
                           (before, next) ->
-                              before.nearness.compareTo(next.nearness) < 0 ? next : before)));
+                              before.value.compareTo(next.value) < 0 ? next : before)));
     }
     return bestGuidance;
   }
@@ -237,7 +243,7 @@ public final class AssertionsChecker implements Checker {
         first.event < 0
             ? "at the end of the run"
             : "at " + Times.instant(history.timeNanos(first.event));
-    Failure kind = isReached ? Failure.REACHED_UNREACHABLE : Failure.BROKEN_ASSERTION;
+    Failure kind = isReached ? Failure.REACHED_UNREACHABLE : Failure.FAILED_ASSERTION;
     String claim =
         kind.headline("'%s' on %s %s".formatted(assertion.message(), assertion.node(), when));
     List<String> lines = new ArrayList<>();

@@ -10,6 +10,7 @@ import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.assertions.AssertionsChecker;
+import dev.faultline.checkers.compat.StoredLabels;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
@@ -55,12 +56,17 @@ public final class CommandsChecker implements Checker {
     /** A command exited with a code other than 0. */
     FAILED_COMMAND("Test command failed"),
     /** A history that a command recorded is INVALID. */
-    BROKEN_HISTORY("Violation in a recorded history");
+    INVALID_HISTORY("Violation in a recorded history");
 
     private final String title;
 
     Failure(String title) {
       this.title = title;
+    }
+
+    @Override
+    public String word() {
+      return StoredLabels.of(this);
     }
 
     @Override

@@ -226,7 +226,7 @@ final class RecordedHistories {
    * The operations become lines of text, because a finding's events refer to the run's own history.
    */
   private static Finding finding(String source, History history, Finding violation) {
-    Finding.Kind kind = CommandsChecker.Failure.BROKEN_HISTORY;
+    Finding.Kind kind = CommandsChecker.Failure.INVALID_HISTORY;
     List<String> lines = new ArrayList<>(violation.lines());
     violation.events().stream()
         .filter(event -> history.process(event) >= 0)

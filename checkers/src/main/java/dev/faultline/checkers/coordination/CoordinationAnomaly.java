@@ -1,6 +1,7 @@
 package dev.faultline.checkers.coordination;
 
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.compat.StoredLabels;
 
 /** The violations that the checkers of locks, fencing tokens and elections report. */
 public enum CoordinationAnomaly implements Finding.Kind {
@@ -15,9 +16,9 @@ public enum CoordinationAnomaly implements Finding.Kind {
   /** An access with a token took effect after an access with a greater token. */
   STALE_ACCESS("Fencing violated"),
   /** A client saw a leader or a leader's value after a later one had been seen. */
-  STALE_WORD("Stale leader observation"),
+  STALE_OBSERVATION("Stale leader observation"),
   /** An observer saw a value that no leader had proclaimed. */
-  GARBAGE_WORD("Unknown leader value"),
+  UNPROCLAIMED_VALUE("Unknown leader value"),
   /** After recovery, one node kept refusing a lock or leadership that was free. */
   BLOCKED_NODE("Node never grants a free lock");
 
@@ -25,6 +26,11 @@ public enum CoordinationAnomaly implements Finding.Kind {
 
   CoordinationAnomaly(String title) {
     this.title = title;
+  }
+
+  @Override
+  public String word() {
+    return StoredLabels.of(this);
   }
 
   @Override

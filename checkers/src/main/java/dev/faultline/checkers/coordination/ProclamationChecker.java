@@ -72,7 +72,7 @@ final class ProclamationChecker {
     this.findingFactory = new FindingFactory(history);
     this.monotonicity =
         new MonotonicityCheck<>(
-            findingFactory, CoordinationAnomaly.STALE_WORD, false, this::describe);
+            findingFactory, CoordinationAnomaly.STALE_OBSERVATION, false, this::describe);
   }
 
   static ProclamationChecker read(History history) {
@@ -143,7 +143,7 @@ final class ProclamationChecker {
         .ifPresent(response ->
             findings.add(
                 findingFactory.violation(
-                    CoordinationAnomaly.GARBAGE_WORD,
+                    CoordinationAnomaly.UNPROCLAIMED_VALUE,
                     key,
                     () ->
                         "%s at %s, but no leader had proclaimed that value"
@@ -170,7 +170,7 @@ final class ProclamationChecker {
                         before.revision());
         findings.add(
             findingFactory.violation(
-                CoordinationAnomaly.STALE_WORD, key, claim, before.event(), after.event()));
+                CoordinationAnomaly.STALE_OBSERVATION, key, claim, before.event(), after.event()));
         return;
       }
     }

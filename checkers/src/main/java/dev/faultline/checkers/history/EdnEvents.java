@@ -36,7 +36,7 @@ final class EdnEvents {
           EventMember.TYPE,
           EventMember.F,
           EventMember.VALUE,
-          EventMember.ANSWER,
+          EventMember.RESULT,
           EventMember.KEY,
           EventMember.TIME);
 

@@ -379,7 +379,7 @@ final class EventFactory {
         && REJECTABLE_FUNCTIONS.contains(Synonyms.canonical(f))) {
       return Json.of(false);
     }
-    Json result = members.find(EventMember.ANSWER);
+    Json result = members.find(EventMember.RESULT);
     boolean repeats =
         invocation != null
             && (combined instanceof Json.Null || combined.equals(invocation.value()));
@@ -480,7 +480,7 @@ final class EventFactory {
     if (failed
         && f.equals("read")
         && !isSuccessDeclared
-        && !(members.get(EventMember.ANSWER) instanceof Json.Null)) {
+        && !(members.get(EventMember.RESULT) instanceof Json.Null)) {
       ambiguities.addUnchecked(
           "the result of a read whose success flag is false; use --member NAME=success if the read failed, or --member NAME=nothing if the key was absent");
     }

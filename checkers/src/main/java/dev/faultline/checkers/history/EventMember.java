@@ -1,5 +1,6 @@
 package dev.faultline.checkers.history;
 
+import dev.faultline.checkers.compat.StoredLabels;
 import dev.faultline.checkers.json.Json;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -45,7 +46,7 @@ public enum EventMember {
       "return returntime returnns end endtime endns finish finishtime returnedat completedat"
           + " completetime"),
   /** The result of the operation. */
-  ANSWER(
+  RESULT(
       "answer result results ret retval returnvalue returned return output out outputs response"
           + " resp reply res got observed readvalue balances"),
   /** Whether the operation succeeded: {@code true} or {@code false}. */
@@ -71,7 +72,7 @@ public enum EventMember {
   /** The sequence number of the event. */
   INDEX("index"),
   /** A member that is ignored because it cannot affect a verdict. */
-  NOTHING(
+  IGNORED(
       "host hostname addr address ip port pid threadname debug clock localtime latency duration"
           + " elapsed rtt took retry retries attempt attempts link via trace traceid span spanid"
           + " correlationid log logger level line seed run runid test testid rebalancelog"
@@ -101,7 +102,7 @@ public enum EventMember {
 
   /** Meanings for which additional matching members can safely be ignored. */
   private static final Set<EventMember> DUPLICATES_ALLOWED =
-      EnumSet.of(PROCESS, TIME, NODE, ERROR, ID, META, INDEX, CALL, RETURN, NOTHING);
+      EnumSet.of(PROCESS, TIME, NODE, ERROR, ID, META, INDEX, CALL, RETURN, IGNORED);
 
   /** Matches names whose suffix denotes a measurement, a timestamp or a host. */
   private static final Pattern DESCRIPTIVE_NAME =
@@ -121,7 +122,7 @@ public enum EventMember {
    * member's name in Faultline's format.
    */
   public String label() {
-    return name().toLowerCase(Locale.ROOT);
+    return StoredLabels.of(this);
   }
 
   /** Returns the meaning with the lower-case name {@code label}, if there is one. */

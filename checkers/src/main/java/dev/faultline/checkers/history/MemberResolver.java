@@ -45,7 +45,7 @@ final class MemberResolver {
     }
     EventFields fields = new EventFields(Collections.emptyMap());
     members.forEach((name, value) -> fields.put(canonical(name), value));
-    return fields.has(EventMember.NOTHING) ? null : fields;
+    return fields.has(EventMember.IGNORED) ? null : fields;
   }
 
   private static EventMember canonical(String name) {
@@ -60,7 +60,7 @@ final class MemberResolver {
       case "node" -> EventMember.NODE;
       case "error" -> EventMember.ERROR;
       case "meta" -> EventMember.META;
-      default -> EventMember.NOTHING;
+      default -> EventMember.IGNORED;
     };
   }
 
@@ -110,7 +110,7 @@ final class MemberResolver {
       Json value = remaining.remove(name);
       if (value != null && member == EventMember.KEY) {
         keys.add(value);
-      } else if (value != null && member != EventMember.NOTHING) {
+      } else if (value != null && member != EventMember.IGNORED) {
         fields.putIfAbsent(member, value);
       }
     });
@@ -139,7 +139,7 @@ final class MemberResolver {
       fields.put(EventMember.F, type);
       fields.put(EventMember.TYPE, null);
     }
-    if (fields.get(EventMember.ANSWER) instanceof Json.Obj(Map<String, Json> parts)) {
+    if (fields.get(EventMember.RESULT) instanceof Json.Obj(Map<String, Json> parts)) {
       unpackResult(parts, fields);
     }
     remaining.entrySet().removeIf(member -> isDescriptive(member.getKey(), member.getValue()));
@@ -204,9 +204,9 @@ final class MemberResolver {
     Map<String, Json> remaining = new LinkedHashMap<>(parts);
     EventFields inside = new EventFields(remaining);
     memberMapping.forEach((name, member) -> {
-      EventMember meaning = member == EventMember.ANSWER ? EventMember.VALUE : member;
+      EventMember meaning = member == EventMember.RESULT ? EventMember.VALUE : member;
       Json value =
-          meaning == EventMember.NOTHING || RESULT_MEMBERS.contains(meaning)
+          meaning == EventMember.IGNORED || RESULT_MEMBERS.contains(meaning)
               ? remaining.remove(name)
               : null;
       if (value != null) {
@@ -225,7 +225,7 @@ final class MemberResolver {
     if (!isRecognized) {
       return;
     }
-    fields.put(EventMember.ANSWER, inside.get(EventMember.VALUE));
+    fields.put(EventMember.RESULT, inside.get(EventMember.VALUE));
     for (EventMember member : RESULT_MEMBERS) {
       if (member != EventMember.VALUE
           && inside.has(member)
@@ -270,7 +270,7 @@ final class MemberResolver {
    */
   private static boolean isApplicable(EventMember member, EventFields fields) {
     return switch (member) {
-      case NOTHING -> false;
+      case IGNORED -> false;
       case CALL -> !EventMember.TYPE.accepts(fields.get(EventMember.TYPE));
       case RETURN -> fields.has(EventMember.CALL);
       case OLD, NEW ->

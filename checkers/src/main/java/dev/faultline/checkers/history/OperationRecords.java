@@ -73,7 +73,7 @@ final class OperationRecords {
         new EventFactory(memberMapping, IndependentKeys::name, EventSyntax::normalize, true);
     etcd =
         new EtcdRecord(
-            eventFactory.ambiguities(), name -> memberMapping.get(name) == EventMember.NOTHING);
+            eventFactory.ambiguities(), name -> memberMapping.get(name) == EventMember.IGNORED);
   }
 
   /**
@@ -150,7 +150,7 @@ final class OperationRecords {
     }
     EventFields members = memberResolver.resolve(rawMembers, true);
     members.put(EventMember.VALUE, input);
-    members.put(EventMember.ANSWER, output);
+    members.put(EventMember.RESULT, output);
     return members;
   }
 
@@ -181,7 +181,7 @@ final class OperationRecords {
     Json input = members.get(EventMember.VALUE);
     EventPair pair =
         EtcdRecord.isRequest(input)
-            ? etcd.toEvents(input, members.get(EventMember.ANSWER))
+            ? etcd.toEvents(input, members.get(EventMember.RESULT))
             : toEvents(members);
     if (pair != null) {
       timeline.add(members.get(EventMember.PROCESS), call, end, pair);
@@ -242,13 +242,13 @@ final class OperationRecords {
     FunctionInfo operation = functions.computeIfAbsent(reported, FunctionInfo::named);
     boolean takesNoArgument = operation.takesNoArgument();
     Json value = members.get(EventMember.VALUE);
-    boolean valueIsResult = takesNoArgument && !members.has(EventMember.ANSWER);
+    boolean valueIsResult = takesNoArgument && !members.has(EventMember.RESULT);
     boolean valueIsPlaceholder =
         takesNoArgument && (members.has(EventMember.KEY) || value.equals(Json.of("")));
     Json argument = valueIsResult || valueIsPlaceholder ? Json.NULL : value;
     EventFields invoked = event(members, operation.f(), INVOKE, argument);
     EventFields completed = event(members, operation.f(), OK, valueIsResult ? value : argument);
-    completed.put(EventMember.ANSWER, valueIsResult ? null : members.get(EventMember.ANSWER));
+    completed.put(EventMember.RESULT, valueIsResult ? null : members.get(EventMember.RESULT));
     for (EventMember member : COMPLETION_MEMBERS) {
       completed.put(member, members.find(member));
     }

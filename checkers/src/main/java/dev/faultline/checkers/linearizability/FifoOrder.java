@@ -201,7 +201,7 @@ final class FifoOrder {
   private Contradiction tooFewTakes(Set<Integer> evidence, int value, int take) {
     return Contradiction.of(evidence.stream())
         .describedAs(
-            isPaired(take) ? ObjectAnomaly.OVERTAKEN : ObjectAnomaly.NOT_EMPTY,
+            isPaired(take) ? ObjectAnomaly.OUT_OF_ORDER_DELIVERY : ObjectAnomaly.NOT_EMPTY,
             formatter ->
                 isPaired(take)
                     ? describeOutOfOrder(formatter, value, partner[take])
@@ -287,7 +287,7 @@ final class FifoOrder {
             (Conclusion)
                 witness(List.of(put, laterPut))
                     .describedAs(
-                        ObjectAnomaly.OVERTAKEN,
+                        ObjectAnomaly.OUT_OF_ORDER_DELIVERY,
                         formatter -> describeOutOfOrder(formatter, put, laterPut)))
         .findFirst()
         .orElse(ObjectAlgorithm.UNDECIDED);

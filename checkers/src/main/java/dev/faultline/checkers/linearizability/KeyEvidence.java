@@ -84,8 +84,8 @@ final class KeyEvidence {
                 failure);
     return new Finding(
             Finding.Severity.VIOLATION,
-            ObjectAnomaly.NO_ORDER,
-            ObjectAnomaly.NO_ORDER.headline(sentence),
+            ObjectAnomaly.NOT_LINEARIZABLE,
+            ObjectAnomaly.NOT_LINEARIZABLE.headline(sentence),
             history.key(invocation),
             List.of(history.place(invocation), history.place(completion)),
             List.of())
@@ -112,7 +112,7 @@ final class KeyEvidence {
     return finding(
         List.of(blocked),
         blocked,
-        new Explanation(ObjectAnomaly.NO_ORDER, sentence, List.of()),
+        new Explanation(ObjectAnomaly.NOT_LINEARIZABLE, sentence, List.of()),
         operations.space() instanceof RegisterSpace);
   }
 
@@ -141,7 +141,7 @@ final class KeyEvidence {
             .orElseGet(() -> {
               boolean isRefusal = isRegister && blocked.access(key.model()).refutes() != null;
               return new Explanation(
-                  isRefusal ? ObjectAnomaly.FALSE_REFUSAL : ObjectAnomaly.NO_ORDER,
+                  isRefusal ? ObjectAnomaly.FALSE_REFUSAL : ObjectAnomaly.NOT_LINEARIZABLE,
                   formatter.describeImpossible(blocked, counterexample),
                   List.of());
             });

@@ -82,7 +82,7 @@ record SumOrder(Operations operations, long[] amounts, long[] sums, BitSet hasSu
   private Contradiction overlap(int one, int other) {
     return Contradiction.of(one, other)
         .describedAs(
-            ObjectAnomaly.NO_ORDER,
+            ObjectAnomaly.NOT_LINEARIZABLE,
             formatter ->
                 "%s and %s; no order of the operations allows both results"
                     .formatted(

@@ -231,6 +231,6 @@ record UnorderedQueue(boolean redelivers)
                     "enqueued " + OperationFormatter.text(first.call().argument())),
                 formatter.describeAt(drain.invocation(), "drained the queue"),
                 countSuffix);
-    return new Explanation(ObjectAnomaly.NEVER_TAKEN, sentence, List.of(first, drain));
+    return new Explanation(ObjectAnomaly.LOST_MESSAGE, sentence, List.of(first, drain));
   }
 }

@@ -83,7 +83,8 @@ record UnorderedQueueOrder(String put, boolean redelivers) {
               .orElse("it was removed more often");
       String times = puts == 1 ? "once" : puts + " times";
       return Explanation.of(
-          ObjectAnomaly.TAKEN_TWICE, clause + "but it was added only " + times + " and " + other);
+          ObjectAnomaly.DUPLICATE_DELIVERY,
+          clause + "but it was added only " + times + " and " + other);
     }
     return violation.failed().stream()
         .filter(o -> o.invocation() < blocked.completion())

@@ -9,6 +9,8 @@ import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.compat.LegacyExitReasons;
+import dev.faultline.checkers.compat.StoredLabels;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
@@ -43,23 +45,22 @@ public final class LogsChecker implements Checker {
   /** The kinds of finding. For the first two, {@link About#which} is the node's reason. */
   public enum LogAnomaly implements Finding.Kind {
     /** A node exited unexpectedly. The reason may be the name of a violated invariant. */
-    EXITED("exited unasked", "Node crashed"),
+    EXITED("Node crashed"),
     /** A node answered a request with an exception that indicates a bug in the node. */
-    INTERNAL_ERROR("answered a request with an internal error", "Internal error"),
+    INTERNAL_ERROR("Internal error"),
     /** A log contains a panic, a stack trace or a fatal message. */
-    ALARM("logged an alarm", "Error in log");
+    LOGGED_ERROR("Error in log");
 
-    private final String word;
     private final String title;
 
-    LogAnomaly(String word, String title) {
-      this.word = word;
+    LogAnomaly(String title) {
+
       this.title = title;
     }
 
     @Override
     public String word() {
-      return word;
+      return StoredLabels.of(this);
     }
 
     @Override
@@ -69,10 +70,6 @@ public final class LogsChecker implements Checker {
   }
 
   private static final int TAIL_LINES = 20;
-
-  /** Older histories mark an invariant violation only by the form of the reason. */
-  private static final Pattern INVARIANT_REASON =
-      Pattern.compile("(?!\\S+(?:Exception|Error)\\b).*, but .*", Pattern.DOTALL);
 
   @Override
   public String name() {
@@ -102,16 +99,16 @@ public final class LogsChecker implements Checker {
         verdict = verdict.and(Verdict.unknown("the logs in " + logs + " cannot be read: " + e));
       }
     }
-    int alarms = findings.size() - exits - errors;
+    int loggedErrors = findings.size() - exits - errors;
     Json.Obj details =
         new Json.Obj(Map.of("exits", Json.of(exits)))
             .with("internalErrors", Json.of(errors))
-            .with("alarms", Json.of(alarms));
+            .with("alarms", Json.of(loggedErrors));
     long invariants = exited.stream().filter(LogsChecker::isInvariantViolation).count();
     return new CheckResult(
         name(),
         verdict,
-        summary(findings, exits + errors, alarms, logs),
+        summary(findings, exits + errors, loggedErrors, logs),
         findings,
         invariants == 0
             ? details
@@ -121,16 +118,16 @@ public final class LogsChecker implements Checker {
   }
 
   private static String summary(
-      List<Finding> findings, int violations, int alarms, @Nullable Path logs) {
+      List<Finding> findings, int violations, int loggedErrors, @Nullable Path logs) {
     if (violations > 0) {
       return findings.getFirst().claim();
     }
     if (logs == null) {
       return "no logs were kept";
     }
-    return alarms == 0
+    return loggedErrors == 0
         ? "no panics or stack traces in the logs"
-        : Plurals.of(alarms, "distinct error") + " in the logs";
+        : Plurals.of(loggedErrors, "distinct error") + " in the logs";
   }
 
   private static void addLoggedErrors(Path logs, List<Finding> findings) throws IOException {
@@ -139,8 +136,8 @@ public final class LogsChecker implements Checker {
         findings.add(
             new Finding(
                 Finding.Severity.WARNING,
-                LogAnomaly.ALARM,
-                LogAnomaly.ALARM.headline(group.claim()),
+                LogAnomaly.LOGGED_ERROR,
+                LogAnomaly.LOGGED_ERROR.headline(group.claim()),
                 null,
                 List.of(),
                 group.lines()));
@@ -150,7 +147,7 @@ public final class LogsChecker implements Checker {
 
   private static boolean isInvariantViolation(Phase exit) {
     return exit.value().members().get(Phase.SUBJECT) instanceof Json.Obj
-        || INVARIANT_REASON.matcher(Members.text(exit.value(), "reason")).matches();
+        || LegacyExitReasons.isInvariantViolation(Members.text(exit.value(), "reason"));
   }
 
   private static Finding exitFinding(Phase phase, @Nullable Path logs) {
@@ -159,8 +156,9 @@ public final class LogsChecker implements Checker {
     Json code = phase.value().members().getOrDefault("code", Json.of("unknown"));
     String reason = Members.text(phase.value(), "reason");
     About about = About.NOTHING.withWhich(reason).withNodes(node);
-    if (reason.startsWith(ExitCause.AFTER_POWER_LOSS + "; ")) { // Older histories quote the log.
-      about = about.withWhich(reason.substring(reason.indexOf("; ") + 2));
+    Optional<String> quoted = LegacyExitReasons.quotedLogMessage(reason);
+    if (quoted.isPresent()) {
+      about = about.withWhich(quoted.get());
     } else if (ExitCause.of(reason) == ExitCause.UNRECORDED) {
       CrashMessage.Crash crash =
           CrashMessage.ofExit(logsOf(logs, node), Members.number(phase.value(), "code"));
@@ -204,7 +202,7 @@ public final class LogsChecker implements Checker {
     try {
       return LogFiles.list(logs == null ? null : logs.resolve(node), "*.log");
     } catch (IOException unused) {
-      return List.of(); // The search for alarms reports unreadable logs.
+      return List.of(); // The search for logged errors reports unreadable logs.
     }
   }
 

@@ -228,7 +228,7 @@ public final class EtcdReportWatchChecker {
         if (revision < last) {
           long previous = last;
           addViolation(
-              RevisionAnomaly.DISORDERED_CHANGE,
+              RevisionAnomaly.OUT_OF_ORDER_EVENT,
               () -> watchName + " delivered revision " + revision + " after revision " + previous,
               About.NOTHING.withRevisions(revision, last),
               -1);
@@ -251,7 +251,7 @@ public final class EtcdReportWatchChecker {
         } else if (revision < reportedUntil) {
           long progress = reportedUntil - 1;
           addViolation(
-              RevisionAnomaly.DISORDERED_CHANGE,
+              RevisionAnomaly.OUT_OF_ORDER_EVENT,
               () -> delivered + " after a progress notification for revision " + progress,
               About.NOTHING.withRevisions(revision, progress),
               -1);

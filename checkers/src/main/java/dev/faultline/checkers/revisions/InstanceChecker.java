@@ -240,7 +240,7 @@ final class InstanceChecker {
   private void checkRead(int invocation, int event, Map<String, Json> found) {
     long revision = RevisionHistory.number(history, event, RevisionHistory.REVISION);
     for (Instance instance : List.copyOf(instances.values())) {
-      RevisionAnomaly kind = RevisionAnomaly.LINGERING_INSTANCE;
+      RevisionAnomaly kind = RevisionAnomaly.STALE_REGISTRATION;
       Supplier<String> problem = null;
       if (!found.containsKey(instance.name)) {
         if (instance.revision <= revision && isLeaseGuaranteed(instance, event)) {

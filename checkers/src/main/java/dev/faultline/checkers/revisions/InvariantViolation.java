@@ -43,7 +43,8 @@ final class InvariantViolation extends RuntimeException {
   }
 
   boolean concernsProgress() {
-    return kind == RevisionAnomaly.UNASKED_PROGRESS || WatchSymptom.EARLY_PROGRESS.matches(about);
+    return kind == RevisionAnomaly.PROGRESS_BEFORE_START
+        || WatchSymptom.EARLY_PROGRESS.matches(about);
   }
 
   /** Returns a value that is equal for violations of the same kind and symptom. */

@@ -1,6 +1,7 @@
 package dev.faultline.checkers.revisions;
 
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.compat.StoredLabels;
 
 /** The violations of a store that numbers its changes with revisions, as etcd does. */
 public enum RevisionAnomaly implements Finding.Kind {
@@ -9,9 +10,9 @@ public enum RevisionAnomaly implements Finding.Kind {
   /** An operation returned an earlier revision than one that was known before it began. */
   STALE_REVISION("Stale revision"),
   /** A watch delivered a revision from before its start revision. */
-  UNASKED_CHANGE("Unrequested watch event"),
+  UNREQUESTED_EVENT("Unrequested watch event"),
   /** A watch delivered revisions out of order. */
-  DISORDERED_CHANGE("Out-of-order watch event"),
+  OUT_OF_ORDER_EVENT("Out-of-order watch event"),
   /** A watch delivered a revision more than once, or in several parts. */
   REPEATED_CHANGE("Repeated watch event"),
   /** A watch did not deliver a change. */
@@ -33,17 +34,22 @@ public enum RevisionAnomaly implements Finding.Kind {
   /** The lease of a service instance was gone before its time to live had passed. */
   LOST_LEASE("Lease expired early"),
   /** An instance was still listed after it had deregistered, or long after its last renewal. */
-  LINGERING_INSTANCE("Stale registration"),
+  STALE_REGISTRATION("Stale registration"),
   /**
    * A watch received a progress notification for a revision before its start. A client that resumes
    * from that revision receives events that it did not request.
    */
-  UNASKED_PROGRESS("Progress notification before the start revision");
+  PROGRESS_BEFORE_START("Progress notification before the start revision");
 
   private final String title;
 
   RevisionAnomaly(String title) {
     this.title = title;
+  }
+
+  @Override
+  public String word() {
+    return StoredLabels.of(this);
   }
 
   @Override

@@ -48,7 +48,7 @@ final class WatchChecker {
         if (watch.isLongLived() && revision < segment.start() - 1) {
           progressBeforeStart =
               new InvariantViolation(
-                  RevisionAnomaly.UNASKED_PROGRESS,
+                  RevisionAnomaly.PROGRESS_BEFORE_START,
                   () ->
                       "%s reported progress up to revision %d, although it started at revision %d"
                           .formatted(watch.name(), revision, segment.start()),
@@ -61,13 +61,13 @@ final class WatchChecker {
       } else if (revision < segment.start()) {
         boolean wasFuture = segment.createdAt() > 0 && segment.start() > segment.createdAt() + 1;
         String detail = ", although the watch started at revision " + segment.start();
-        throw violation(watch, batch, RevisionAnomaly.UNASKED_CHANGE, detail)
+        throw violation(watch, batch, RevisionAnomaly.UNREQUESTED_EVENT, detail)
             .withSymptom(wasFuture ? WatchSymptom.FUTURE_START : null);
       } else if (revision <= last) {
         InvariantViolation violation =
             revision < last
                 ? violation(
-                    watch, batch, RevisionAnomaly.DISORDERED_CHANGE, " after revision " + last)
+                    watch, batch, RevisionAnomaly.OUT_OF_ORDER_EVENT, " after revision " + last)
                 : violation(
                     watch,
                     batch,

@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
  * for a response before its next request, so slow nodes or a slow machine lower the rate.
  *
  * @param planned the target rate from the scenario, in operations per second
- * @param reached the achieved rate of invocations, in operations per second
+ * @param achieved the achieved rate of invocations, in operations per second
  * @param succeeded the number of operations in this period that succeeded or failed a comparison
  * @param isTooLow whether so few of the planned operations succeeded that the run would have missed
  *     most bugs
  */
-public record RequestRate(long planned, long reached, long succeeded, boolean isTooLow) {
+public record RequestRate(long planned, long achieved, long succeeded, boolean isTooLow) {
 
   /**
    * The fraction of the planned rate that counts as reaching it. Operations are scheduled at
@@ -83,7 +83,7 @@ public record RequestRate(long planned, long reached, long succeeded, boolean is
   }
 
   /** Returns whether the achieved rate is clearly below the planned rate. */
-  public boolean isShort() {
-    return reached < ON_TARGET_FRACTION * planned;
+  public boolean isBelowTarget() {
+    return achieved < ON_TARGET_FRACTION * planned;
   }
 }

@@ -42,7 +42,7 @@ class AssertionReaderTest {
             "n1",
             Assertion.Type.ALWAYS,
             "no debts",
-            Outcome.BROKEN,
+            Outcome.FAILED,
             "com.example.Bank.pay (Bank.java:12)",
             JsonReader.parse("{\"x\":-1}"));
     assertThat(Assertion.parse("n1", line)).contains(told);
@@ -54,16 +54,16 @@ class AssertionReaderTest {
       nullValues = "-",
       value = {
         "always,       Always,              true,  true,  true,  REACHED",
-        "always,       Always,              true,  false, true,  BROKEN",
-        "always,       Always,              false, false, true,  EXPECTED",
+        "always,       Always,              true,  false, true,  FAILED",
+        "always,       Always,              false, false, true,  DECLARED",
         "always,       AlwaysOrUnreachable, false, false, false, -",
         "sometimes,    Sometimes,           true,  true,  true,  REACHED",
-        "sometimes,    Sometimes,           true,  false, true,  EXPECTED",
+        "sometimes,    Sometimes,           true,  false, true,  DECLARED",
         "reachability, Reachable,           true,  true,  true,  REACHED",
-        "reachability, Reachable,           false, true,  true,  EXPECTED",
-        "reachability, Unreachable,         true,  false, false, BROKEN",
+        "reachability, Reachable,           false, true,  true,  DECLARED",
+        "reachability, Unreachable,         true,  false, false, FAILED",
         "reachability, Unreachable,         false, false, false, -",
-        "reachability, Never,               true,  false, false, BROKEN",
+        "reachability, Never,               true,  false, false, FAILED",
         "reachability, Somewhere,           true,  true,  true,  REACHED",
       })
   void eachAssertionTypeHasItsOwnOutcome(
@@ -137,7 +137,7 @@ class AssertionReaderTest {
         Assertion.parse(
                 "n1", "{\"antithesis_assert\":{\"assert_type\":\"unreachable\",\"message\":\"m\"}}")
             .orElseThrow();
-    assertThat(told.outcome()).isEqualTo(Outcome.BROKEN);
+    assertThat(told.outcome()).isEqualTo(Outcome.FAILED);
     assertThat(told.details()).isEqualTo(Json.NULL);
   }
 
@@ -166,7 +166,7 @@ class AssertionReaderTest {
     Files.writeString(file("n1"), line("always", false, "c").repeat(lines));
     assertThat(last())
         .extracting(Assertion::outcome)
-        .containsExactly(Outcome.UNREADABLE, Outcome.BROKEN);
+        .containsExactly(Outcome.UNREADABLE, Outcome.FAILED);
   }
 
   @Test
@@ -199,7 +199,7 @@ class AssertionReaderTest {
         "{\"antithesis_assert\": {\"details\": %s, \"assert_type\":\"always\",\"condition\":false}}\n"
             .formatted(details));
     Assertion report = next().getFirst();
-    assertThat(report.outcome()).isEqualTo(Outcome.BROKEN);
+    assertThat(report.outcome()).isEqualTo(Outcome.FAILED);
     assertThat(report.message()).isEqualTo("(no message)");
     assertThat(((Json.Text) report.details()).value())
         .startsWith(details.substring(0, 5))

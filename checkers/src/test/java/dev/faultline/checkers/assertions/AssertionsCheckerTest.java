@@ -33,7 +33,7 @@ class AssertionsCheckerTest {
             .nemesis("assertion", told("n2", "always", "no debts", "broken"));
     CheckResult result = check(script, null);
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
-    Sentences.check(Failure.BROKEN_ASSERTION, result);
+    Sentences.check(Failure.FAILED_ASSERTION, result);
     Finding finding = result.violations().getFirst();
     assertThat(finding.lines())
         .containsExactly(

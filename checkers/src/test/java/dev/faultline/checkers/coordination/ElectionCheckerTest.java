@@ -48,7 +48,7 @@ class ElectionCheckerTest {
   void anObserverWhoHearsAnOldWordIsFound() {
     elected(3, 0, "41").did(3, "proclaim", "[41,1]").did(0, "observe", "null", "[41,0]");
 
-    Sentences.check(CoordinationAnomaly.STALE_WORD, result());
+    Sentences.check(CoordinationAnomaly.STALE_OBSERVATION, result());
   }
 
   @Test
@@ -57,7 +57,7 @@ class ElectionCheckerTest {
     script.invoke(0, "observe", "null").invoke(1, "observe", "null");
     script.ok(0, "[41,0]", "{\"revision\":60}").ok(1, "[52,0]", "{\"revision\":60}");
 
-    Sentences.check(CoordinationAnomaly.STALE_WORD, result());
+    Sentences.check(CoordinationAnomaly.STALE_OBSERVATION, result());
   }
 
   @Test
@@ -108,7 +108,7 @@ class ElectionCheckerTest {
     elected(3, 0, "41").invoke(3, "proclaim", "[41,1]").fail(3, "not-sent");
     script.invoke(0, "observe", "null").ok(0, "[41,1]", "{\"revision\":60}");
 
-    Sentences.check(CoordinationAnomaly.GARBAGE_WORD, result());
+    Sentences.check(CoordinationAnomaly.UNPROCLAIMED_VALUE, result());
   }
 
   @Test

@@ -37,7 +37,7 @@ class MonotonicityCheckTest {
     var ascent =
         new MonotonicityCheck<Long>(
             new FindingFactory(history),
-            CoordinationAnomaly.STALE_WORD,
+            CoordinationAnomaly.STALE_OBSERVATION,
             strictly,
             event -> "#" + event);
     boolean found = false;

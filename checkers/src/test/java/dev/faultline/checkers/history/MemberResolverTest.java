@@ -142,7 +142,7 @@ class MemberResolverTest {
       assertThat(judge(text, Map.of()).summary())
           .contains("\"zone\" differs between operations", "--member zone=key");
       assertThat(judge(text, Map.of("zone", EventMember.KEY)).verdict().word()).isEqualTo("VALID");
-      assertThat(judge(text, Map.of("zone", EventMember.NOTHING)).verdict().word())
+      assertThat(judge(text, Map.of("zone", EventMember.IGNORED)).verdict().word())
           .isEqualTo("INVALID");
     }
   }
@@ -157,7 +157,7 @@ class MemberResolverTest {
         {"process":1,"type":"ok","f":"read","saw":1}
         """;
     assertThat(judge(events, Map.of()).summary()).contains("--member saw=");
-    assertThat(judge(events, Map.of("saw", EventMember.ANSWER)).verdict().word())
+    assertThat(judge(events, Map.of("saw", EventMember.RESULT)).verdict().word())
         .isEqualTo("VALID");
     String record =
         """
@@ -165,7 +165,7 @@ class MemberResolverTest {
         {"client":1,"op":"read","saw":1,"call":3,"return":4}
         """;
     assertThat(judge(record, Map.of()).summary()).contains("--member saw=");
-    assertThat(judge(record, Map.of("saw", EventMember.ANSWER)).verdict().word())
+    assertThat(judge(record, Map.of("saw", EventMember.RESULT)).verdict().word())
         .isEqualTo("VALID");
   }
 

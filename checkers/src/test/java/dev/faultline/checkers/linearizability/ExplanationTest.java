@@ -17,7 +17,7 @@ class ExplanationTest {
     Script script = new Script().did(0, "add", "9").did(0, "remove", "9");
     script.invoke(1, "add", "1").did(2, "read", "[1]").ok(1, "false");
     Finding finding = violation("set", script);
-    Sentences.check(ObjectAnomaly.NO_ORDER, finding);
+    Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, finding);
     assertThat(finding.events()).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
   }
 
@@ -25,7 +25,7 @@ class ExplanationTest {
   void aCounterThatGoesDownHasNoLeastCount() {
     Script script = new Script().did(0, "add", "5").invoke(1, "add", "-3").info(1);
     Finding finding = violation("counter", script.did(2, "read", "1"));
-    Sentences.check(ObjectAnomaly.NO_ORDER, finding);
+    Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, finding);
   }
 
   @Test
@@ -33,7 +33,7 @@ class ExplanationTest {
     Script script = new Script().did(0, "enqueue", "1").did(0, "enqueue", "2");
     script.did(0, "enqueue", "1").did(1, "dequeue", "null", "1");
     Finding finding = violation("queue", script.did(1, "dequeue", "null", "1"));
-    Sentences.check(ObjectAnomaly.NO_ORDER, finding);
+    Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, finding);
   }
 
   @Test
@@ -57,7 +57,7 @@ class ExplanationTest {
   void anOperationThatIsImpossibleAloneIsReportedAlone() {
     Script script = new Script().invoke(0, "txn", "[[\"r\",\"x\",null]]");
     Finding finding = violation("multi-register", script.ok(0, "[[\"r\",\"x\",7]]"));
-    Sentences.check(ObjectAnomaly.NO_ORDER, finding);
+    Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, finding);
     assertThat(finding.events()).containsExactly(0, 1);
   }
 }

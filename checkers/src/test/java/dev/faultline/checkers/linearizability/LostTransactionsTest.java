@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LostTransactionsTest {
 
   private static final String ORDERED = "ordered";
-  private static final String NO_ORDER = "no order";
+  private static final String NOT_LINEARIZABLE = "no order";
 
   private final EtcdKv model = new EtcdKv();
   private final List<Operation> operations = new ArrayList<>();
@@ -69,14 +69,14 @@ class LostTransactionsTest {
     did(1, 2, put("y", 2), 3);
     assertThat(conclusion()).isEqualTo(ORDERED);
     did(3, 4, put("y", 3), 5);
-    assertThat(conclusion()).as("nobody made revision 4").isEqualTo(NO_ORDER);
+    assertThat(conclusion()).as("nobody made revision 4").isEqualTo(NOT_LINEARIZABLE);
   }
 
   @Test
   void aTransactionInvokedLaterCannotOwnTheRevision() {
     did(0, 1, put("y", 2), 3);
     lost(2, put("x", 1));
-    assertThat(conclusion()).isEqualTo(NO_ORDER);
+    assertThat(conclusion()).isEqualTo(NOT_LINEARIZABLE);
   }
 
   @Test
@@ -88,7 +88,9 @@ class LostTransactionsTest {
     operations.add(got(6, 7, "x", "[2,2,3]", 5));
     assertThat(conclusion()).as("x, x, z, y").isEqualTo(ORDERED);
     operations.set(4, got(6, 7, "x", "[2,1,3]", 5));
-    assertThat(conclusion()).as("z, x, x, y would leave x alone no more").isEqualTo(NO_ORDER);
+    assertThat(conclusion())
+        .as("z, x, x, y would leave x alone no more")
+        .isEqualTo(NOT_LINEARIZABLE);
   }
 
   @Test
@@ -108,7 +110,7 @@ class LostTransactionsTest {
     operations.add(got(6, 7, "x", "[2,1,4]", 4));
     assertThat(conclusion()).isEqualTo(ORDERED);
     operations.remove(2);
-    assertThat(conclusion()).as("nobody deleted it").isEqualTo(NO_ORDER);
+    assertThat(conclusion()).as("nobody deleted it").isEqualTo(NOT_LINEARIZABLE);
   }
 
   @Test
@@ -116,7 +118,7 @@ class LostTransactionsTest {
     did(0, 1, put("x", 1), 2);
     String call = "txn [[\"if-value\",\"x\",1],[\"put\",\"x\",5]] refused";
     operations.add(new Operation(2, 5, Told.call(call)));
-    assertThat(conclusion()).as("it held").isEqualTo(NO_ORDER);
+    assertThat(conclusion()).as("it held").isEqualTo(NOT_LINEARIZABLE);
     did(3, 4, put("x", 2), 3);
     assertThat(conclusion()).isEqualTo(ORDERED);
   }
@@ -153,7 +155,7 @@ class LostTransactionsTest {
   }
 
   private String conclusion() {
-    return decided(operations) instanceof SearchResult.Linearizable ? ORDERED : NO_ORDER;
+    return decided(operations) instanceof SearchResult.Linearizable ? ORDERED : NOT_LINEARIZABLE;
   }
 
   private SearchResult decided(List<Operation> some) {

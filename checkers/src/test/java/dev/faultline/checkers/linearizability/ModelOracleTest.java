@@ -83,7 +83,7 @@ class ModelOracleTest {
             .isNotEmpty()
             .allMatch(event -> event < history.size());
       } else if (result.violations().stream()
-          .noneMatch(finding -> finding.is(ObjectAnomaly.NEVER_TAKEN))) {
+          .noneMatch(finding -> finding.is(ObjectAnomaly.LOST_MESSAGE))) {
         assertThat(result.verdict())
             .as(text)
             .isEqualTo(

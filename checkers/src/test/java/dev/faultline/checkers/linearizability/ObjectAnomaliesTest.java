@@ -70,7 +70,7 @@ class ObjectAnomaliesTest {
       script.invoke(0, "add", "2").invoke(1, "add", "2").did(2, "add-and-get", "1", "1");
       script.invoke(2, "add-and-get", "1").invoke(3, "add-and-get", "1").ok(1);
       script.invoke(1, "add-and-get", "1").ok(2, "3").invoke(2, "add", "-1").ok(3, "1");
-      Sentences.check(ObjectAnomaly.NO_ORDER, violation("counter", script));
+      Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, violation("counter", script));
     }
   }
 
@@ -164,7 +164,7 @@ class ObjectAnomaliesTest {
       script.did(0, "enqueue", "5").did(0, "enqueue", "5").did(0, "enqueue", "6");
       script.did(1, "dequeue", "null", "5").did(2, "dequeue", "null", "5");
       script.did(3, "dequeue", "null", "5");
-      Sentences.check(ObjectAnomaly.TAKEN_TWICE, violation("queue", script));
+      Sentences.check(ObjectAnomaly.DUPLICATE_DELIVERY, violation("queue", script));
     }
 
     @Test
@@ -172,7 +172,7 @@ class ObjectAnomaliesTest {
       script.did(0, "enqueue", "5").did(0, "enqueue", "6").did(0, "enqueue", "6");
       script.did(1, "dequeue", "null", "5").did(2, "dequeue", "null", "5");
       script.did(0, "enqueue", "5");
-      Sentences.check(ObjectAnomaly.TAKEN_TWICE, violation("queue", script));
+      Sentences.check(ObjectAnomaly.DUPLICATE_DELIVERY, violation("queue", script));
     }
 
     @Test
@@ -186,7 +186,7 @@ class ObjectAnomaliesTest {
     void swapsWhatNobodyTookBefore() {
       script.did(0, "enqueue", "4").did(0, "enqueue", "5").invoke(1, "dequeue", "null");
       script.ok(1, "5").did(1, "dequeue", "null", "4");
-      Sentences.check(ObjectAnomaly.OVERTAKEN, violation("queue", script));
+      Sentences.check(ObjectAnomaly.OUT_OF_ORDER_DELIVERY, violation("queue", script));
     }
   }
 
@@ -196,7 +196,7 @@ class ObjectAnomaliesTest {
     @Test
     void givesAValueTwiceAndItsPushIsNoPop() {
       script.did(0, "push", "4", "4").did(1, "pop", "null", "4").did(2, "pop", "null", "4");
-      Sentences.check(ObjectAnomaly.TAKEN_TWICE, violation("stack", script));
+      Sentences.check(ObjectAnomaly.DUPLICATE_DELIVERY, violation("stack", script));
     }
   }
 
@@ -206,21 +206,21 @@ class ObjectAnomaliesTest {
     @Test
     void isGivenTwice() {
       script.did(0, "write", "1", "[1,1]").did(1, "write", "2", "[1,2]");
-      Sentences.check(ObjectAnomaly.NO_ORDER, violation("versioned-register", script));
+      Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, violation("versioned-register", script));
     }
 
     @Test
     void hasTwoValues() {
       script.invoke(0, "write", "1").invoke(3, "write", "2").did(1, "read", "[1,1]");
       script.did(2, "read", "[1,2]");
-      Sentences.check(ObjectAnomaly.NO_ORDER, violation("versioned-register", script));
+      Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, violation("versioned-register", script));
     }
 
     @Test
     void goesBack() {
       script.invoke(0, "write", "1").invoke(3, "write", "2").did(1, "read", "[2,1]");
       script.did(2, "read", "[1,2]");
-      Sentences.check(ObjectAnomaly.NO_ORDER, violation("versioned-register", script));
+      Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, violation("versioned-register", script));
     }
   }
 
@@ -231,7 +231,7 @@ class ObjectAnomaliesTest {
     void didHold() {
       script.did(0, "write", "1", "[1,1]").invoke(1, "cas", "[1,2]");
       script.fail(1, "compare-failed");
-      Sentences.check(ObjectAnomaly.NO_ORDER, violation("versioned-register", script));
+      Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, violation("versioned-register", script));
     }
 
     @Test
@@ -244,7 +244,7 @@ class ObjectAnomaliesTest {
     @Test
     void changesAVersionWhereItIsNot() {
       script.did(0, "write", "1", "[1,1]").did(1, "cas", "[1,2]", "[1,[1,2]]");
-      Sentences.check(ObjectAnomaly.NO_ORDER, violation("versioned-register", script));
+      Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, violation("versioned-register", script));
     }
   }
 
@@ -262,7 +262,7 @@ class ObjectAnomaliesTest {
       String revision = "{\"revision\":2}";
       script.invoke(0, "txn", "[[\"put\",\"a\",1]]").ok(0, "[[\"put\",\"a\",1]]", revision);
       script.invoke(1, "txn", "[[\"put\",\"a\",2]]").ok(1, "[[\"put\",\"a\",2]]", revision);
-      Sentences.check(ObjectAnomaly.NO_ORDER, violation("etcd-kv", script));
+      Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, violation("etcd-kv", script));
     }
 
     @Test
@@ -273,7 +273,7 @@ class ObjectAnomaliesTest {
       script.ok(1, "[[\"put\",\"b\",1]]", "{\"revision\":3}");
       script.invoke(2, "txn", "[[\"delete\",\"a\",null]]");
       script.ok(2, "[[\"delete\",\"a\",null]]", "{\"revision\":3}");
-      Sentences.check(ObjectAnomaly.NO_ORDER, violation("etcd-kv", script));
+      Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, violation("etcd-kv", script));
     }
   }
 

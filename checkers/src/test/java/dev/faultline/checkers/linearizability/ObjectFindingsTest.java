@@ -32,7 +32,7 @@ class ObjectFindingsTest {
                 .did(1, "enqueue", "7")
                 .did(2, "dequeue", "null", "4")
                 .did(2, "dequeue", "null", "7"));
-    Sentences.check(ObjectAnomaly.OVERTAKEN, finding);
+    Sentences.check(ObjectAnomaly.OUT_OF_ORDER_DELIVERY, finding);
     assertThat(finding.events()).containsExactly(2, 3, 4, 5, 8, 9);
   }
 
@@ -57,7 +57,7 @@ class ObjectFindingsTest {
                 .did(0, "enqueue", "5")
                 .did(1, "dequeue", "null", "5")
                 .did(2, "dequeue", "null", "5"));
-    Sentences.check(ObjectAnomaly.TAKEN_TWICE, finding);
+    Sentences.check(ObjectAnomaly.DUPLICATE_DELIVERY, finding);
     assertThat(finding.events()).containsExactly(0, 1, 2, 3, 4, 5);
   }
 
@@ -67,7 +67,7 @@ class ObjectFindingsTest {
         violation(
             "stack",
             new Script().did(0, "push", "5").did(1, "push", "7").did(2, "pop", "null", "5"));
-    Sentences.check(ObjectAnomaly.NO_ORDER, finding);
+    Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, finding);
   }
 
   @Test
@@ -153,7 +153,7 @@ class ObjectFindingsTest {
                 .did(0, "txn", "[[\"put\",\"a\",1]]")
                 .invoke(1, "txn", "[[\"if-value\",\"a\",1],[\"put\",\"a\",2]]")
                 .fail(1, "compare-failed"));
-    Sentences.check(ObjectAnomaly.NO_ORDER, finding);
+    Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, finding);
     assertThat(finding.events()).containsExactly(0, 1, 2, 3);
   }
 
@@ -206,6 +206,6 @@ class ObjectFindingsTest {
     CheckResult result =
         new LinearizabilityChecker(new TryLock())
             .check(new Recording(script.history(), null), BUDGET);
-    Sentences.check(ObjectAnomaly.NO_ORDER, result.findings().getFirst());
+    Sentences.check(ObjectAnomaly.NOT_LINEARIZABLE, result.findings().getFirst());
   }
 }

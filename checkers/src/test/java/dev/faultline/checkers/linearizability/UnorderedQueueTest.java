@@ -28,7 +28,7 @@ class UnorderedQueueTest {
   @Test
   void nothingComesOutTwice() {
     Script script = puts().did(1, "dequeue", "null", "2").did(3, "drain", "null", "[1,2]");
-    Sentences.check(ObjectAnomaly.TAKEN_TWICE, check(script));
+    Sentences.check(ObjectAnomaly.DUPLICATE_DELIVERY, check(script));
   }
 
   @Test
@@ -40,7 +40,7 @@ class UnorderedQueueTest {
   void anElementMissingFromTheDrainIsLost() {
     CheckResult result = check(puts().did(3, "drain", "null", "[1]"));
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
-    Sentences.check(ObjectAnomaly.NEVER_TAKEN, result.findings().getFirst());
+    Sentences.check(ObjectAnomaly.LOST_MESSAGE, result.findings().getFirst());
     assertThat(result.findings().getFirst().events()).containsExactly(2, 3, 4, 5);
   }
 
@@ -125,7 +125,7 @@ class UnorderedQueueTest {
   @Test
   void whereValuesMayComeAgainNoneMayBeLostOrComeFromNowhere() {
     Sentences.check(
-        ObjectAnomaly.NEVER_TAKEN,
+        ObjectAnomaly.LOST_MESSAGE,
         atLeastOnce(
             puts()
                 .did(1, "dequeue", "null", "1")

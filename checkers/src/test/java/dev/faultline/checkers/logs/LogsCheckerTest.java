@@ -42,7 +42,7 @@ class LogsCheckerTest {
         .singleElement()
         .satisfies(finding -> {
           assertThat(finding.severity()).isEqualTo(Finding.Severity.WARNING);
-          Sentences.check(LogsChecker.LogAnomaly.ALARM, finding);
+          Sentences.check(LogsChecker.LogAnomaly.LOGGED_ERROR, finding);
           assertThat(finding.lines()).hasSize(3).last().asString().contains("Caused by");
         });
   }
@@ -94,7 +94,7 @@ class LogsCheckerTest {
     assertThat(check(new Script(), logs).findings())
         .singleElement()
         .satisfies(finding -> {
-          Sentences.check(LogsChecker.LogAnomaly.ALARM, finding);
+          Sentences.check(LogsChecker.LogAnomaly.LOGGED_ERROR, finding);
           assertThat(finding.lines()).hasSize(1);
         });
   }

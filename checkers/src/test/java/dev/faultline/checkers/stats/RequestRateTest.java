@@ -37,7 +37,7 @@ class RequestRateTest {
         read(MAIN + FOUR_OPERATIONS + ONE_MORE_AFTER_HEALING.formatted(2_000_000_000));
 
     assertThat(RequestRate.of(history)).contains(new RequestRate(4, 2, 0, true));
-    assertThat(new RequestRate(4, 2, 0, true).isShort()).isTrue();
+    assertThat(new RequestRate(4, 2, 0, true).isBelowTarget()).isTrue();
   }
 
   @Test
@@ -46,7 +46,7 @@ class RequestRateTest {
         read(MAIN + FOUR_OPERATIONS + ONE_MORE_AFTER_HEALING.formatted(1_000_000_000));
 
     assertThat(RequestRate.of(history)).contains(new RequestRate(4, 4, 0, true));
-    assertThat(new RequestRate(4, 4, 0, true).isShort()).isFalse();
+    assertThat(new RequestRate(4, 4, 0, true).isBelowTarget()).isFalse();
   }
 
   @Test

@@ -127,7 +127,7 @@ public final class Corpus {
       }
     }
     for (Map.Entry<String, BestGuidance> entry : run.run().closestApproaches().entrySet()) {
-      GuidanceValue now = entry.getValue().nearness();
+      GuidanceValue now = entry.getValue().value();
       GuidanceValue before = nearest.get(entry.getKey());
       if (before == null || before.compareTo(now) < 0) {
         nearest.put(entry.getKey(), now);

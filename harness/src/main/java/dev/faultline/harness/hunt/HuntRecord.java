@@ -160,7 +160,7 @@ public final class HuntRecord {
     run.run()
         .closestApproaches()
         .forEach((assertion, closest) ->
-            nearest.merge(assertion, closest.nearness(), GuidanceValue::closer));
+            nearest.merge(assertion, closest.value(), GuidanceValue::closer));
     if (run.run().foundNothing()) {
       if (run.isIndependent()) {
         figures.add(run.run().metrics());

@@ -116,8 +116,8 @@ public record SimulatedRun(
     AssertionsChecker.firstReached(history)
         .forEach((message, nanos) -> coveragePairs.putIfAbsent(message, beginNanos + nanos));
     SortedMap<String, BestGuidance> closestApproaches = AssertionsChecker.bestGuidance(history);
-    closestApproaches.replaceAll((message, approach) ->
-        new BestGuidance(approach.nearness(), beginNanos + approach.atNanos()));
+    closestApproaches.replaceAll(
+        (message, approach) -> new BestGuidance(approach.value(), beginNanos + approach.atNanos()));
     for (CheckResult result : results) {
       AssertionsChecker.reached(result)
           .forEach((message, wasReached) ->

@@ -110,7 +110,7 @@ class CorpusTest {
               .chooseBranch(number, seed, 1)
               .orElseGet(() -> new LinkedHashMap<>(Map.of(Scenario.SEED, seed.toString())));
       BestGuidance nearest = walk(options);
-      if (nearest.nearness().left() >= 100) {
+      if (nearest.value().left() >= 100) {
         return number;
       }
       HuntedRun made = run(number, Map.of(), isTold ? Map.of("backlog", nearest) : Map.of());
@@ -135,7 +135,7 @@ class CorpusTest {
     BestGuidance nearest = new BestGuidance(new GuidanceValue(0, 100, true), 0);
     for (int step = 0; step < 500; step++) {
       backlog = chance.nextInt(10) == 0 ? 0 : backlog + 1;
-      if (backlog > nearest.nearness().left()) {
+      if (backlog > nearest.value().left()) {
         nearest = new BestGuidance(new GuidanceValue(backlog, 100, true), scheduler.nowNanos());
       }
       scheduler.advance(MILLI);

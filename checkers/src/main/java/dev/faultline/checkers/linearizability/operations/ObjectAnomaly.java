@@ -1,11 +1,12 @@
 package dev.faultline.checkers.linearizability.operations;
 
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.compat.StoredLabels;
 
 /** The ways in which the operations on one object can violate linearizability. */
 public enum ObjectAnomaly implements Finding.Kind {
   /** The operations have no valid order, and no more specific kind applies. */
-  NO_ORDER("Linearizability violation"),
+  NOT_LINEARIZABLE("Linearizability violation"),
   /** A read missed an acknowledged write. */
   STALE_READ("Stale read"),
   /** An acknowledged write is gone from every node, and no client saw its value again. */
@@ -35,13 +36,13 @@ public enum ObjectAnomaly implements Finding.Kind {
   /** Two reads of a set each missed an element that the other saw. */
   LONG_FORK("Long fork"),
   /** A value was dequeued more often than it was enqueued. */
-  TAKEN_TWICE("Duplicate delivery"),
+  DUPLICATE_DELIVERY("Duplicate delivery"),
   /** A value was dequeued while an earlier one was still in the queue. */
-  OVERTAKEN("Out-of-order delivery"),
+  OUT_OF_ORDER_DELIVERY("Out-of-order delivery"),
   /** A queue that held a value was reported as empty. */
   NOT_EMPTY("Queue wrongly empty"),
   /** An enqueued value was never delivered, although the queue was drained. */
-  NEVER_TAKEN("Lost message"),
+  LOST_MESSAGE("Lost message"),
   /** An account was overdrawn. */
   OVERDRAFT("Negative balance"),
   /** The sum of all balances changed. */
@@ -55,6 +56,11 @@ public enum ObjectAnomaly implements Finding.Kind {
 
   ObjectAnomaly(String title) {
     this.title = title;
+  }
+
+  @Override
+  public String word() {
+    return StoredLabels.of(this);
   }
 
   @Override

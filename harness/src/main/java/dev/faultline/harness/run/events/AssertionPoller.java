@@ -92,7 +92,7 @@ public final class AssertionPoller {
         continue; // It is recorded only if a node or service sent it after the run had begun.
       }
       recorder.record(NemesisEvents.assertion(scheduler.nowNanos(), assertion));
-      if (assertion.outcome() == Assertion.Outcome.BROKEN) {
+      if (assertion.outcome() == Assertion.Outcome.FAILED) {
         listener.event(
             Duration.ofNanos(scheduler.nowNanos()),
             "assertion '" + assertion.message() + "' failed on " + assertion.node());

@@ -102,7 +102,7 @@ record LogSubject(Finding finding, List<Integer> invocations, Set<String> writes
     if (key == null || about().entries().contains(entry.index())) {
       return about().entries().contains(entry.index());
     }
-    if (finding.is(CoordinationAnomaly.GARBAGE_WORD) && key.startsWith(finding.key() + "/")) {
+    if (finding.is(CoordinationAnomaly.UNPROCLAIMED_VALUE) && key.startsWith(finding.key() + "/")) {
       return true;
     }
     if (value == null) {
