@@ -134,7 +134,7 @@ final class EtcdBugsCampaign extends LabCommand {
     List<String> arguments =
         List.of(
             "confirm",
-            String.valueOf(finding.kept()),
+            String.valueOf(finding.storedDirectory()),
             "--program=" + fixedProgram,
             "--runs=" + fixedRuns,
             "--time-limit=1h",
@@ -161,7 +161,7 @@ final class EtcdBugsCampaign extends LabCommand {
   }
 
   private static long firstRun(HuntFinding finding) {
-    return finding.others().stream()
+    return finding.otherRuns().stream()
         .mapToLong(OtherRun::number)
         .reduce(finding.number(), Math::min);
   }

@@ -66,7 +66,7 @@ record MeteredHunt(HuntRecord record, Duration cpuTime, Map<String, Duration> cp
 
   /** Returns the findings that are violations, in the order in which they first occurred. */
   List<HuntFinding> violations() {
-    return record.findings().stream().filter(HuntFinding::broken).toList();
+    return record.findings().stream().filter(HuntFinding::isViolation).toList();
   }
 
   /**

@@ -268,7 +268,7 @@ final class HuntCommand extends FaultlineCommand {
       hunt.run(
           unmodified ? 1 : threads,
           selectedShard,
-          huntFile.record().totals().last(),
+          huntFile.record().totals().lastRunNumber(),
           huntFile.corpus());
       if (lastRunHere == runs) {
         hunt.replaceInconclusiveRuns(huntFile);
@@ -284,9 +284,9 @@ final class HuntCommand extends FaultlineCommand {
                 + Corpus.BLOCK_SIZE
                 + ". Raise --runs, or use --time-limit instead.");
       }
-      if (totals.last() == lastRunHere
+      if (totals.lastRunNumber() == lastRunHere
           && lastRunHere < runs
-          && !(untilFound && totals.broken() > 0)) {
+          && !(untilFound && totals.invalidRuns() > 0)) {
         return PatchedJvmCommand.CONTINUE_IN_NEW_JVM;
       }
       List<String> resumeArguments = interrupted.get() ? resumeArguments() : acceptedOption();
@@ -311,7 +311,7 @@ final class HuntCommand extends FaultlineCommand {
         (number, options) -> HuntReport.reproduceCommands(huntFile, number, options),
         Optional.ofNullable(baseline),
         huntFile.record().findings().stream()
-            .filter(finding -> finding.beside() != null)
+            .filter(finding -> finding.baselineOutcome() != null)
             .map(HuntFinding::kind)
             .collect(Collectors.toCollection(LinkedHashSet::new)));
   }
@@ -340,7 +340,7 @@ final class HuntCommand extends FaultlineCommand {
   }
 
   private static long lastRunInThisJvm(HuntFile huntFile) {
-    long last = huntFile.record().totals().last();
+    long last = huntFile.record().totals().lastRunNumber();
     for (int i = 0; i < PatchedJvmCommand.MAX_RUNS; i++) {
       last = Corpus.next(last, huntFile.shard());
     }
@@ -509,7 +509,8 @@ final class HuntCommand extends FaultlineCommand {
         throw new OutputDirectoryException("hunt", out, e);
       }
       boolean repeatsRuns =
-          merged.record().findings().stream().anyMatch(finding -> finding.kept() == null);
+          merged.record().findings().stream()
+              .anyMatch(finding -> finding.storedDirectory() == null);
       GivenOptions given = optionsIfRunnable(merged, repeatsRuns);
       if (given != null && repeatsRuns && PatchedJvmCommand.isNeededFor(Scenario.resolve(given))) {
         return PatchedJvmCommand.run(spec);

@@ -71,9 +71,9 @@ record HuntReport(
     // Violations come last, and the first one found very last, so that it becomes 'latest'.
     List<HuntFinding> inOrder = new ArrayList<>(hunt.record().findings()).reversed();
     for (HuntFinding finding :
-        inOrder.stream().sorted(Comparator.comparing(HuntFinding::broken)).toList()) {
+        inOrder.stream().sorted(Comparator.comparing(HuntFinding::isViolation)).toList()) {
       findings.addFirst(show(finding));
-      if (finding.broken() && finding.number() > 0 && !isInjected) {
+      if (finding.isViolation() && finding.number() > 0 && !isInjected) {
         addRegression(finding, regressions);
       }
     }
@@ -92,7 +92,7 @@ record HuntReport(
       return summary.exitCode();
     }
     List<String> lines = new ArrayList<>(summary.statistics());
-    if (hunt.record().totals().broken() == 0) {
+    if (hunt.record().totals().invalidRuns() == 0) {
       new MethodCoverageFile(runsDirectory)
           .summary()
           .ifPresent(text -> lines.add("code coverage: " + text));
@@ -153,7 +153,7 @@ record HuntReport(
   private HuntSummary.Finding show(HuntFinding finding) throws IOException {
     List<String> reproduceCommands = reproduceCommands(hunt, finding.number(), finding.options());
     Optional<RunDirectory> stored =
-        Optional.ofNullable(finding.kept())
+        Optional.ofNullable(finding.storedDirectory())
             .map(directory -> new RunDirectory(Path.of(directory)))
             .filter(directory -> Files.exists(directory.path()));
     if (stored.isEmpty() && !skipsReruns) {
@@ -161,7 +161,7 @@ record HuntReport(
     }
     Optional<FinishedRun> checked =
         stored.isPresent() ? FinishedRun.read(stored.get()) : Optional.empty();
-    String verdict = (finding.broken() ? ExitCode.INVALID : ExitCode.UNKNOWN).label();
+    String verdict = (finding.isViolation() ? ExitCode.INVALID : ExitCode.UNKNOWN).label();
     Optional<String> directory = stored.map(run -> ShellCommand.portablePath(run.path()));
     if (checked.isPresent()) {
       stored.get().makeLatest();
@@ -182,7 +182,7 @@ record HuntReport(
     if (finding.runs() > 1) {
       String more = NumberText.count(finding.runs() - 1, "more run");
       printLabelled(
-          "similar", finding.others().isEmpty() ? more : more + "; see " + otherRunsFile());
+          "similar", finding.otherRuns().isEmpty() ? more : more + "; see " + otherRunsFile());
     }
     finding
         .ids()
@@ -215,12 +215,12 @@ record HuntReport(
   private void writeOtherRuns() throws IOException {
     List<String> lines = new ArrayList<>();
     for (HuntFinding finding : hunt.record().findings()) {
-      if (!finding.others().isEmpty()) {
+      if (!finding.otherRuns().isEmpty()) {
         lines.add(
             "# %s; %d of %d runs"
-                .formatted(finding.kind(), finding.others().size(), finding.runs()));
+                .formatted(finding.kind(), finding.otherRuns().size(), finding.runs()));
       }
-      for (OtherRun run : finding.others()) {
+      for (OtherRun run : finding.otherRuns()) {
         lines.add("# " + HuntScreen.findingLine(run.number(), run.summary().replace('\n', ' ')));
         lines.addAll(reproduceCommands(hunt, run.number(), run.options()));
       }
@@ -267,8 +267,8 @@ record HuntReport(
   /** Returns the identifier of the programs that had the finding; empty if it is unknown. */
   private String buildId(HuntFinding finding, Map<ScenarioKey<?>, String> options)
       throws IOException {
-    if (finding.kept() != null) {
-      return ProgramChecksums.read(new RunDirectory(Path.of(finding.kept()))).id();
+    if (finding.storedDirectory() != null) {
+      return ProgramChecksums.read(new RunDirectory(Path.of(finding.storedDirectory()))).id();
     }
     if (commonOptions == null) {
       return "";

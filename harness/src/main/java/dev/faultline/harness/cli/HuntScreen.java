@@ -34,7 +34,7 @@ final class HuntScreen {
     this.live = output.liveLines();
     this.hunt = hunt;
     this.directory = directory;
-    this.earlierElapsedNanos = Duration.ofMillis(hunt.record().totals().huntedMillis()).toNanos();
+    this.earlierElapsedNanos = Duration.ofMillis(hunt.record().totals().elapsedMillis()).toNanos();
   }
 
   void line(String text) {
@@ -88,9 +88,9 @@ final class HuntScreen {
     return "%s in %s: %s failed, %s inconclusive"
         .formatted(
             NumberText.count(totals.runs(), "run"),
-            formatDuration(totals.huntedMillis()),
-            NumberText.count(totals.broken()),
-            NumberText.count(totals.undecided()));
+            formatDuration(totals.elapsedMillis()),
+            NumberText.count(totals.invalidRuns()),
+            NumberText.count(totals.unknownRuns()));
   }
 
   /** Formats a duration, in hours and minutes if it is an hour or more. */

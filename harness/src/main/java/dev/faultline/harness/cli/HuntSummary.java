@@ -1,6 +1,7 @@
 package dev.faultline.harness.cli;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.hunt.ExercisedCounts;
 import dev.faultline.harness.hunt.HuntFile;
@@ -47,7 +48,7 @@ record HuntSummary(
    *
    * @param ids the identifiers under which it can be accepted
    * @param runs how many runs had this kind
-   * @param again the commands that reproduce the run
+   * @param reproduceCommands the commands that reproduce the run
    * @param directory where the run is stored; null if it is not
    * @param report the path of its report.html; null if there is none
    */
@@ -58,7 +59,7 @@ record HuntSummary(
       List<String> ids,
       String summary,
       long runs,
-      List<String> again,
+      @JsonProperty("again") List<String> reproduceCommands,
       @Nullable String directory,
       @Nullable String report) {}
 
@@ -78,7 +79,7 @@ record HuntSummary(
       long invalidRuns,
       long unknownRuns,
       long operations,
-      long huntedMillis,
+      @JsonProperty("huntedMillis") long elapsedMillis,
       long simulatedMillis,
       ExercisedCounts exercised,
       SeriesEvidence evidence,
@@ -97,8 +98,8 @@ record HuntSummary(
     boolean isEmptyShard = totals().runs() == 0 && !hunt.shard().unsharded();
     return SeriesEvidence.verdict(
         List.of(
-            totals().broken() > 0 ? ExitCode.INVALID : ExitCode.VALID,
-            totals().undecided() > 0 ? ExitCode.UNKNOWN : ExitCode.VALID),
+            totals().invalidRuns() > 0 ? ExitCode.INVALID : ExitCode.VALID,
+            totals().unknownRuns() > 0 ? ExitCode.UNKNOWN : ExitCode.VALID),
         evidenceGap.isPresent() && !isEmptyShard);
   }
 
@@ -109,10 +110,10 @@ record HuntSummary(
         exitCode().label(),
         hunt.seed().toString(),
         totals.runs(),
-        totals.broken(),
-        totals.undecided(),
+        totals.invalidRuns(),
+        totals.unknownRuns(),
         totals.operations(),
-        totals.huntedMillis(),
+        totals.elapsedMillis(),
         totals.simulatedMillis(),
         hunt.record().exercised(),
         hunt.record().evidence(),
@@ -131,7 +132,7 @@ record HuntSummary(
   }
 
   private Coverage coverage() {
-    Map<String, Long> runs = hunt.record().moments();
+    Map<String, Long> runs = hunt.record().coveragePoints();
     Set<String> all = new LinkedHashSet<>(coveragePoints);
     all.addAll(runs.keySet()); // A program's own assertions are known only once it has run.
     List<String> missed = all.stream().filter(point -> runs.getOrDefault(point, 0L) == 0).toList();
@@ -142,7 +143,7 @@ record HuntSummary(
   List<String> statistics() {
     HuntRecord record = hunt.record();
     HuntRecord.Totals totals = totals();
-    boolean isDetailed = totals.broken() == 0;
+    boolean isDetailed = totals.invalidRuns() == 0;
     List<String> lines = new ArrayList<>();
     Coverage coverage = coverage();
     if (coverage.total() > 0) {
@@ -166,7 +167,7 @@ record HuntSummary(
       rarest.forEach(site -> lines.add("  " + site));
     }
     record
-        .nearest()
+        .closestApproaches()
         .forEach((assertion, closest) ->
             lines.add("closest approach to '" + assertion + "': " + closest));
     lines.add(HuntScreen.progressLine(totals));
@@ -181,7 +182,7 @@ record HuntSummary(
                 NumberText.count(totals.operations()),
                 HuntScreen.formatDuration(totals.simulatedMillis()),
                 NumberText.rounded(
-                    (double) totals.simulatedMillis() / Math.max(1, totals.huntedMillis()))));
+                    (double) totals.simulatedMillis() / Math.max(1, totals.elapsedMillis()))));
     ExercisedCounts exercised = record.exercised();
     if (!exercised.workloads().isEmpty()) {
       lines.add("workloads (runs): " + formatCounts(exercised.workloads()));
@@ -205,12 +206,12 @@ record HuntSummary(
       lines.add("optional simulator faults (runs): " + formatCounts(exercised.simulatorFaults()));
     }
     if (isDetailed) {
-      record.figures().summary().ifPresent(costs -> lines.add("on average: " + costs));
+      record.metrics().summary().ifPresent(costs -> lines.add("on average: " + costs));
     }
-    HuntMetrics earlier = record.earlierFigures();
+    HuntMetrics earlier = record.baselineMetrics();
     if (earlier != null) {
       record
-          .figures()
+          .metrics()
           .regressionsSince(earlier)
           .forEach(more -> lines.add("performance regression: " + more));
     }

@@ -48,7 +48,8 @@ public record ComparisonPlan(
     Optional<ScenarioGenerator> generator) {
 
   private static final String WARM_UP_DURATION = "10s";
-  private static final ScenarioKey<?> STALLED_HOLDERS = Scenario.key("sleepers").orElseThrow();
+  private static final ScenarioKey<?> STALLED_HOLDERS =
+      Scenario.key("stalled-holders").orElseThrow();
 
   /**
    * Plans a comparison and validates it before anything is started.

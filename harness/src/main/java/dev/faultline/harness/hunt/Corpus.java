@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
- * The corpus of a coverage-guided hunt: the runs that reached new coverage, called <em>leads</em>.
- * Later runs replay a lead up to that point and then diverge, which makes rare states common.
+ * The corpus of a coverage-guided hunt: the runs that reached new coverage. Later runs replay an
+ * entry up to that point and then diverge, which makes rare states common.
  *
- * <p>When runs execute in parallel, a run branches only from leads that are at least {@value
+ * <p>When runs execute in parallel, a run branches only from entries that are at least {@value
  * #MAX_LAG_RUNS} runs older, so that it does not depend on the number of threads. It also branches
- * only from leads in its own block of {@value #BLOCK_SIZE} runs, so that blocks can run on
+ * only from entries in its own block of {@value #BLOCK_SIZE} runs, so that blocks can run on
  * different machines. Not thread-safe.
  */
 public final class Corpus {
@@ -49,7 +49,7 @@ public final class Corpus {
   static final int MAX_LAG_RUNS = 64;
 
   /**
-   * The number of runs for which a lead remains eligible. Once no new coverage is found, all runs
+   * The number of runs for which an entry remains eligible. Once no new coverage is found, all runs
    * start from new seeds.
    */
   private static final int ENTRY_LIFETIME_RUNS = 256;
@@ -66,13 +66,13 @@ public final class Corpus {
       @JsonDeserialize(as = LinkedHashMap.class) SequencedMap<ScenarioKey<?>, String> options,
       long atMillis) {}
 
-  private final SortedSet<String> reached;
+  private final SortedSet<String> reachedPairs;
 
   /** For each numeric assertion, the closest that any run came to its target. */
-  private final SortedMap<String, GuidanceValue> nearest;
+  private final SortedMap<String, GuidanceValue> closestApproaches;
 
-  /** The leads from which later runs may branch, oldest first. */
-  private final Deque<CorpusEntry> leads;
+  /** The entries from which later runs may branch, oldest first. */
+  private final Deque<CorpusEntry> entries;
 
   /** Creates an empty corpus. */
   public Corpus() {
@@ -85,14 +85,15 @@ public final class Corpus {
   @JsonCreator
   Corpus(
       @JsonProperty(value = "reached", isRequired = OptBoolean.FALSE)
-          @Nullable Collection<String> reached,
+          @Nullable Collection<String> reachedPairs,
       @JsonProperty(value = "leadsNearest", isRequired = OptBoolean.FALSE)
-          @Nullable Map<String, GuidanceValue> nearest,
+          @Nullable Map<String, GuidanceValue> closestApproaches,
       @JsonProperty(value = "leads", isRequired = OptBoolean.FALSE)
-          @Nullable Collection<CorpusEntry> leads) {
-    this.reached = reached == null ? new TreeSet<>() : new TreeSet<>(reached);
-    this.nearest = nearest == null ? new TreeMap<>() : new TreeMap<>(nearest);
-    this.leads = leads == null ? new ArrayDeque<>() : new ArrayDeque<>(leads);
+          @Nullable Collection<CorpusEntry> entries) {
+    this.reachedPairs = reachedPairs == null ? new TreeSet<>() : new TreeSet<>(reachedPairs);
+    this.closestApproaches =
+        closestApproaches == null ? new TreeMap<>() : new TreeMap<>(closestApproaches);
+    this.entries = entries == null ? new ArrayDeque<>() : new ArrayDeque<>(entries);
   }
 
   /**
@@ -110,34 +111,35 @@ public final class Corpus {
   }
 
   /**
-   * Adds the coverage of the next run. The run becomes a lead if it reached a pair of coverage
+   * Adds the coverage of the next run. The run becomes an entry if it reached a pair of coverage
    * points that is new in its block, or came closer to the target of a numeric assertion than all
    * earlier runs in the block.
    */
   void add(HuntedRun run) {
     if (block(run.number()) != block(run.number() - 1)) {
-      reached.clear();
-      nearest.clear();
-      leads.clear();
+      reachedPairs.clear();
+      closestApproaches.clear();
+      entries.clear();
     }
     long latestNanos = -1;
     for (Map.Entry<String, Long> combination : run.run().coveragePairs().entrySet()) {
-      if (reached.add(combination.getKey())) {
+      if (reachedPairs.add(combination.getKey())) {
         latestNanos = Math.max(latestNanos, combination.getValue());
       }
     }
     for (Map.Entry<String, BestGuidance> entry : run.run().closestApproaches().entrySet()) {
       GuidanceValue now = entry.getValue().value();
-      GuidanceValue before = nearest.get(entry.getKey());
+      GuidanceValue before = closestApproaches.get(entry.getKey());
       if (before == null || before.compareTo(now) < 0) {
-        nearest.put(entry.getKey(), now);
+        closestApproaches.put(entry.getKey(), now);
         latestNanos = Math.max(latestNanos, entry.getValue().atNanos());
       }
     }
     if (latestNanos >= 0) {
-      leads.add(new CorpusEntry(run.number(), run.generatedOptions(), latestNanos / 1_000_000 + 1));
+      entries.add(
+          new CorpusEntry(run.number(), run.generatedOptions(), latestNanos / 1_000_000 + 1));
     }
-    leads.removeIf(corpusEntry -> isExpired(corpusEntry, run.number() + 1));
+    entries.removeIf(corpusEntry -> isExpired(corpusEntry, run.number() + 1));
   }
 
   private static boolean isExpired(CorpusEntry corpusEntry, long number) {
@@ -145,16 +147,16 @@ public final class Corpus {
   }
 
   /**
-   * Returns the options for a run that branches from a lead; empty if the run should start from a
+   * Returns the options for a run that branches from an entry; empty if the run should start from a
    * new seed instead.
    *
    * @param number the run's number
    * @param seed the run's seed
-   * @param minAge the minimum age of the lead, in runs
+   * @param minAge the minimum age of the entry, in runs
    */
   Optional<SequencedMap<ScenarioKey<?>, String>> chooseBranch(long number, Seed seed, int minAge) {
     List<CorpusEntry> eligible =
-        leads.stream()
+        entries.stream()
             .filter(corpusEntry ->
                 corpusEntry.number() <= number - minAge
                     && !isExpired(corpusEntry, number)
@@ -174,9 +176,9 @@ public final class Corpus {
   }
 
   /** Returns all pairs of coverage points reached in the current block. */
-  @JsonProperty
-  SortedSet<String> reached() {
-    return Collections.unmodifiableSortedSet(reached);
+  @JsonProperty("reached")
+  SortedSet<String> reachedPairs() {
+    return Collections.unmodifiableSortedSet(reachedPairs);
   }
 
   /**
@@ -184,13 +186,13 @@ public final class Corpus {
    * target.
    */
   @JsonProperty("leadsNearest")
-  SortedMap<String, GuidanceValue> nearest() {
-    return Collections.unmodifiableSortedMap(nearest);
+  SortedMap<String, GuidanceValue> closestApproaches() {
+    return Collections.unmodifiableSortedMap(closestApproaches);
   }
 
-  /** Returns the leads from which later runs may still branch, oldest first. */
+  /** Returns the entries from which later runs may still branch, oldest first. */
   @JsonProperty("leads")
   Collection<CorpusEntry> activeEntries() {
-    return Collections.unmodifiableCollection(leads);
+    return Collections.unmodifiableCollection(entries);
   }
 }

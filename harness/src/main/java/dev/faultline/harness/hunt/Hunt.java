@@ -55,6 +55,9 @@ public final class Hunt {
   /** The number of variations of a finding that are run on each version for a comparison. */
   private static final int BASELINE_RUNS = 10;
 
+  /** The checker name under which a stored run keeps the outcome of that comparison. */
+  private static final String BASELINE_NOTE = "beside";
+
   private static final int MAX_REPLACEMENTS = 10;
 
   /** An option that none of this many runs uses counts as ignored. */
@@ -213,8 +216,8 @@ public final class Hunt {
         && !stopSignal.isDone()
         && record.findings().isEmpty()
         && record.evidenceGap(commonOptions).isPresent()
-        && record.totals().last() - limits.runs() < MAX_REPLACEMENTS) {
-      long lastCompleted = record.totals().last();
+        && record.totals().lastRunNumber() - limits.runs() < MAX_REPLACEMENTS) {
+      long lastCompleted = record.totals().lastRunNumber();
       run(1, Shard.UNSHARDED, lastCompleted, lastCompleted + 1, hunt.corpus());
     }
   }
@@ -418,7 +421,7 @@ public final class Hunt {
         .contains(FindingKind.parse(run.kind()))) {
       remark = compareVariations(run, request, common, baseline.get());
     }
-    stored.addNote("beside", remark);
+    stored.addNote(BASELINE_NOTE, remark);
     return Optional.of(remark);
   }
 

@@ -61,7 +61,7 @@ public record HuntFile(
           List<String> excluded,
       @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String shard,
       @JsonUnwrapped HuntRecord record,
-      @JsonUnwrapped Corpus leads) {}
+      @JsonUnwrapped Corpus corpus) {}
 
   /**
    * Reads the hunt stored in {@code directory}.
@@ -79,7 +79,7 @@ public record HuntFile(
           hunt.excluded,
           hunt.shard == null ? Shard.UNSHARDED : Shard.parse(hunt.shard),
           hunt.record,
-          hunt.leads);
+          hunt.corpus);
     } catch (NoSuchFileException unused) {
       throw new UserError("hunt", "there is no hunt.json in " + directory);
     } catch (StoredResultsException | IllegalArgumentException e) {
@@ -104,7 +104,10 @@ public record HuntFile(
     HuntFile furthest = first;
     for (HuntFile next : inOrder) {
       merged.add(next.record);
-      furthest = next.record.totals().last() > furthest.record.totals().last() ? next : furthest;
+      furthest =
+          next.record.totals().lastRunNumber() > furthest.record.totals().lastRunNumber()
+              ? next
+              : furthest;
     }
     return new HuntFile(
         first.seed,
@@ -122,7 +125,7 @@ public record HuntFile(
    */
   public void copyRuns(Map<Path, HuntFile> shards, Path out) throws IOException {
     for (HuntFinding finding : List.copyOf(record.findings())) {
-      String stored = finding.kept();
+      String stored = finding.storedDirectory();
       if (stored == null) {
         continue;
       }

@@ -24,31 +24,33 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  * All runs of a hunt with the same kind of finding, represented by the shortest of them.
  *
  * @param kind the kind of finding; see {@link HuntedRun#kind}
- * @param broken true for a violation, false if the verdict was unknown
+ * @param isViolation true for a violation, false if the verdict was unknown
  * @param summary the finding of the shortest run, in one sentence
  * @param number the number of the shortest run
  * @param options that run's options, in addition to the common ones
  * @param events the length of that run's history
  * @param runs the number of runs with this kind of finding
- * @param kept the directory of the shortest run; null if it was not stored and must be repeated
- * @param beside the outcome of the baseline version with the seed of one of these runs; null if it
- *     was not compared
- * @param others the earliest of the other runs, kept because different bugs can have the same
+ * @param storedDirectory the directory of the shortest run; null if it was not stored and must be
+ *     repeated
+ * @param baselineOutcome the outcome of the baseline version with the seed of one of these runs;
+ *     null if it was not compared
+ * @param otherRuns the earliest of the other runs, kept because different bugs can have the same
  *     symptom
  * @param ids the identifiers under which it can be accepted, each with its workload
  */
 public record HuntFinding(
     String kind,
-    boolean broken,
+    @JsonProperty("broken") boolean isViolation,
     String summary,
     @JsonProperty("run") long number,
     @JsonDeserialize(as = LinkedHashMap.class) SequencedMap<ScenarioKey<?>, String> options,
     long events,
     long runs,
-    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String kept,
-    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String beside,
-    @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        List<OtherRun> others,
+    @JsonProperty(value = "kept", isRequired = OptBoolean.FALSE) @Nullable String storedDirectory,
+    @JsonProperty(value = "beside", isRequired = OptBoolean.FALSE) @Nullable String baselineOutcome,
+    @JsonProperty(value = "others", isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<OtherRun> otherRuns,
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -59,19 +61,20 @@ public record HuntFinding(
   /** Creates a finding with no stored run. */
   HuntFinding(
       String kind,
-      boolean broken,
+      boolean isViolation,
       String summary,
       long number,
       SequencedMap<ScenarioKey<?>, String> options,
       long events,
       long runs) {
-    this(kind, broken, summary, number, options, events, runs, null, null, List.of(), Map.of());
+    this(
+        kind, isViolation, summary, number, options, events, runs, null, null, List.of(), Map.of());
   }
 
   public HuntFinding {
     kind = FindingKind.parse(kind).toString(); // Earlier versions stored a sentence here.
     options = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(options));
-    others = List.copyOf(others);
+    otherRuns = List.copyOf(otherRuns);
     ids = Collections.unmodifiableMap(new TreeMap<>(ids));
   }
 
@@ -96,7 +99,17 @@ public record HuntFinding(
   /** Returns this finding with its run stored in {@code directory}, or nowhere if that is null. */
   HuntFinding storedIn(@Nullable String directory) {
     return new HuntFinding(
-        kind, broken, summary, number, options, events, runs, directory, beside, others, ids);
+        kind,
+        isViolation,
+        summary,
+        number,
+        options,
+        events,
+        runs,
+        directory,
+        baselineOutcome,
+        otherRuns,
+        ids);
   }
 
   /** Merges this finding with another of the same kind. */
@@ -104,22 +117,22 @@ public record HuntFinding(
     boolean isShorter = other.events < events || (other.events == events && other.number < number);
     HuntFinding shortest = isShorter ? other : this;
     HuntFinding longer = isShorter ? this : other;
-    List<OtherRun> all = new ArrayList<>(others);
-    all.addAll(other.others);
+    List<OtherRun> all = new ArrayList<>(otherRuns);
+    all.addAll(other.otherRuns);
     all.add(new OtherRun(longer.number, longer.summary, longer.options));
     all.sort(Comparator.comparingLong(OtherRun::number));
     Map<String, String> allIds = new TreeMap<>(ids);
     allIds.putAll(other.ids);
     return new HuntFinding(
         kind,
-        broken,
+        isViolation,
         shortest.summary,
         shortest.number,
         shortest.options,
         shortest.events,
         runs + other.runs,
-        shortest.kept,
-        beside == null ? other.beside : beside,
+        shortest.storedDirectory,
+        baselineOutcome == null ? other.baselineOutcome : baselineOutcome,
         all.subList(0, Math.min(all.size(), MAX_OTHERS)),
         allIds);
   }

@@ -16,8 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Histograms of the performance metrics ({@linkplain RunMetric figures}) of a hunt's runs. Not
- * thread-safe.
+ * Histograms of the performance metrics ({@link RunMetric}) of a hunt's runs. Not thread-safe.
  *
  * <p>Two hunts draw their runs from the same distribution, so their metrics differ only by chance
  * unless the system has changed. A rank test detects such a change. It counts how often a run of
@@ -41,8 +40,8 @@ public final class HuntMetrics {
   private static final double MIN_REPORTED_RATIO = 1.05;
 
   /**
-   * For each metric, the number of runs per bucket. A bucket stands for the value {@code exp(STEP *
-   * number)}.
+   * For each metric, the number of runs per bucket. A bucket stands for the value {@code
+   * exp(LOG_BUCKET_WIDTH * number)}.
    */
   private final SortedMap<RunMetric, SortedMap<Integer, Long>> histograms = new TreeMap<>();
 
@@ -93,8 +92,8 @@ public final class HuntMetrics {
   }
 
   /**
-   * Returns a sentence for each metric that is significantly higher than in an {@code baseline}
-   * hunt with the same options.
+   * Returns a sentence for each metric that is significantly higher than in a {@code baseline} hunt
+   * with the same options.
    */
   public List<String> regressionsSince(HuntMetrics baseline) {
     List<String> sentences = new ArrayList<>();

@@ -36,23 +36,24 @@ public final class HuntRecord {
   /**
    * The totals of a hunt.
    *
-   * @param huntedMillis the elapsed real time
-   * @param last the number of the last run; repeated runs from earlier hunts have no number
+   * @param elapsedMillis the elapsed real time
+   * @param lastRunNumber the number of the last run; repeated runs from earlier hunts have no
+   *     number
    * @param runs the number of runs executed, including repeated ones
    * @param operations the number of client operations
    * @param simulatedMillis the total simulated time
-   * @param broken the number of runs with a violation that is not accepted
-   * @param undecided the number of runs with an unknown verdict, other than {@linkplain
+   * @param invalidRuns the number of runs with a violation that is not accepted
+   * @param unknownRuns the number of runs with an unknown verdict, other than {@linkplain
    *     SeriesEvidence#weak weak} ones
    */
   public record Totals(
-      long huntedMillis,
-      long last,
+      @JsonProperty("huntedMillis") long elapsedMillis,
+      @JsonProperty("last") long lastRunNumber,
       long runs,
       long operations,
       long simulatedMillis,
-      long broken,
-      long undecided) {
+      @JsonProperty("broken") long invalidRuns,
+      @JsonProperty("undecided") long unknownRuns) {
 
     private static Totals of(HuntedRun run) {
       Verdict verdict = run.run().verdict();
@@ -69,29 +70,29 @@ public final class HuntRecord {
     /** Merges two totals. The elapsed time is the maximum, because shards run in parallel. */
     private Totals merge(Totals other) {
       return new Totals(
-          Math.max(huntedMillis, other.huntedMillis),
-          Math.max(last, other.last),
+          Math.max(elapsedMillis, other.elapsedMillis),
+          Math.max(lastRunNumber, other.lastRunNumber),
           runs + other.runs,
           operations + other.operations,
           simulatedMillis + other.simulatedMillis,
-          broken + other.broken,
-          undecided + other.undecided);
+          invalidRuns + other.invalidRuns,
+          unknownRuns + other.unknownRuns);
     }
   }
 
   private Totals totals;
-  private final SortedMap<String, Long> moments;
-  private final SortedMap<String, GuidanceValue> nearest;
+  private final SortedMap<String, Long> coveragePoints;
+  private final SortedMap<String, GuidanceValue> closestApproaches;
   private final Map<String, HuntFinding> findings = new LinkedHashMap<>();
-  private final HuntMetrics figures;
+  private final HuntMetrics metrics;
 
   /** The baseline metrics from an earlier hunt with the same options; null if there was none. */
-  private @Nullable HuntMetrics earlier;
+  private @Nullable HuntMetrics baselineMetrics;
 
   /** Null if no run has been counted, as in hunts that older releases stored. */
   @JsonProperty(value = "exercised", isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  private @Nullable ExercisedCounts counted;
+  private @Nullable ExercisedCounts exercisedOrNull;
 
   @JsonProperty(isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -100,7 +101,7 @@ public final class HuntRecord {
   /** Null before the first run, and in hunts that older releases stored. */
   @JsonProperty(value = "evidence", isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  private @Nullable SeriesEvidence tested;
+  private @Nullable SeriesEvidence evidenceOrNull;
 
   /**
    * The {@linkplain Hunt#fingerprint fingerprint}, after a merge that of the first shard; null in
@@ -130,18 +131,19 @@ public final class HuntRecord {
   @JsonCreator
   HuntRecord(
       @JsonUnwrapped Totals totals,
-      @JsonProperty("moments") Map<String, Long> moments,
+      @JsonProperty("moments") Map<String, Long> coveragePoints,
       @JsonProperty(value = "nearest", isRequired = OptBoolean.FALSE)
-          @Nullable Map<String, GuidanceValue> nearest,
+          @Nullable Map<String, GuidanceValue> closestApproaches,
       @JsonProperty("findings") Collection<HuntFinding> findings,
-      @JsonProperty(value = "figures", isRequired = OptBoolean.FALSE) @Nullable HuntMetrics figures,
+      @JsonProperty(value = "figures", isRequired = OptBoolean.FALSE) @Nullable HuntMetrics metrics,
       @JsonProperty(value = "earlierFigures", isRequired = OptBoolean.FALSE)
-          @Nullable HuntMetrics earlier) {
-    this.figures = figures == null ? new HuntMetrics() : figures;
-    this.earlier = earlier;
+          @Nullable HuntMetrics baselineMetrics) {
+    this.metrics = metrics == null ? new HuntMetrics() : metrics;
+    this.baselineMetrics = baselineMetrics;
     this.totals = totals;
-    this.moments = new TreeMap<>(moments);
-    this.nearest = nearest == null ? new TreeMap<>() : new TreeMap<>(nearest);
+    this.coveragePoints = new TreeMap<>(coveragePoints);
+    this.closestApproaches =
+        closestApproaches == null ? new TreeMap<>() : new TreeMap<>(closestApproaches);
     findings.forEach(finding -> this.findings.merge(finding.kind(), finding, HuntFinding::merge));
   }
 
@@ -151,19 +153,19 @@ public final class HuntRecord {
    */
   public boolean add(HuntedRun run) throws IOException {
     totals = totals.merge(Totals.of(run));
-    tested = evidence().merge(run.evidence());
-    counted = exercised().plus(run.exercised());
+    evidenceOrNull = evidence().merge(run.evidence());
+    exercisedOrNull = exercised().plus(run.exercised());
     run.run()
         .coveragePoints()
-        .forEach(
-            (coveragePoint, times) -> moments.merge(coveragePoint, times > 0 ? 1L : 0L, Long::sum));
+        .forEach((coveragePoint, times) ->
+            coveragePoints.merge(coveragePoint, times > 0 ? 1L : 0L, Long::sum));
     run.run()
         .closestApproaches()
         .forEach((assertion, closest) ->
-            nearest.merge(assertion, closest.value(), GuidanceValue::closer));
+            closestApproaches.merge(assertion, closest.value(), GuidanceValue::closer));
     if (run.run().foundNothing()) {
       if (run.isIndependent()) {
-        figures.add(run.run().metrics());
+        metrics.add(run.run().metrics());
       }
       return false;
     }
@@ -178,17 +180,18 @@ public final class HuntRecord {
     findings.put(finding.kind(), merged);
     for (HuntFinding candidate :
         previous == null ? List.<HuntFinding>of() : List.of(previous, finding)) {
-      if (candidate.kept() != null && !candidate.kept().equals(merged.kept())) {
-        RunDirectory superseded = new RunDirectory(Path.of(candidate.kept()));
+      if (candidate.storedDirectory() != null
+          && !candidate.storedDirectory().equals(merged.storedDirectory())) {
+        RunDirectory superseded = new RunDirectory(Path.of(candidate.storedDirectory()));
         // The path may come from an edited hunt.json, so check that it is a run directory.
         if (Files.exists(superseded.planJson()) && Files.exists(superseded.scenarioYaml())) {
           FileTree.delete(superseded.path());
         }
       }
     }
-    if (finding.kept() != null && merged.kept() != null) {
+    if (finding.storedDirectory() != null && merged.storedDirectory() != null) {
       // Storing this run has moved 'latest' to it, and it may just have been deleted.
-      RunDirectory stored = new RunDirectory(Path.of(merged.kept()));
+      RunDirectory stored = new RunDirectory(Path.of(merged.storedDirectory()));
       if (Files.exists(stored.historyNdjson())) {
         stored.makeLatest();
       }
@@ -201,15 +204,18 @@ public final class HuntRecord {
     totals = totals.merge(other.totals);
     fingerprint = fingerprint == null ? other.fingerprint : fingerprint;
     requestedFaults = requestedFaults == null ? other.requestedFaults : requestedFaults;
-    tested = other.tested == null ? tested : evidence().merge(other.tested);
-    counted = other.counted == null ? counted : exercised().plus(other.counted);
-    figures.add(other.figures);
+    evidenceOrNull =
+        other.evidenceOrNull == null ? evidenceOrNull : evidence().merge(other.evidenceOrNull);
+    exercisedOrNull =
+        other.exercisedOrNull == null ? exercisedOrNull : exercised().plus(other.exercisedOrNull);
+    metrics.add(other.metrics);
     other.accepted.forEach((id, runs) -> accepted.merge(id, runs, Long::sum));
     broadAcceptances.addAll(other.broadAcceptances);
     callSites.add(other.callSites);
-    other.moments.forEach((coveragePoint, runs) -> moments.merge(coveragePoint, runs, Long::sum));
-    other.nearest.forEach(
-        (assertion, closest) -> nearest.merge(assertion, closest, GuidanceValue::closer));
+    other.coveragePoints.forEach(
+        (coveragePoint, runs) -> coveragePoints.merge(coveragePoint, runs, Long::sum));
+    other.closestApproaches.forEach(
+        (assertion, closest) -> closestApproaches.merge(assertion, closest, GuidanceValue::closer));
     other.findings.forEach((kind, finding) -> findings.merge(kind, finding, HuntFinding::merge));
   }
 
@@ -228,25 +234,25 @@ public final class HuntRecord {
    * Returns the number of runs that reached each coverage point. An unreached point is included
    * only if it is an assertion in the system's own code.
    */
-  @JsonProperty
-  public SortedMap<String, Long> moments() {
-    return Collections.unmodifiableSortedMap(moments);
+  @JsonProperty("moments")
+  public SortedMap<String, Long> coveragePoints() {
+    return Collections.unmodifiableSortedMap(coveragePoints);
   }
 
   /** Returns, for each numeric assertion, the closest that any run came to its target. */
-  @JsonProperty
-  public SortedMap<String, GuidanceValue> nearest() {
-    return Collections.unmodifiableSortedMap(nearest);
+  @JsonProperty("nearest")
+  public SortedMap<String, GuidanceValue> closestApproaches() {
+    return Collections.unmodifiableSortedMap(closestApproaches);
   }
 
   /** Returns the workloads and faults that were tried. Runs of older releases are not counted. */
   public ExercisedCounts exercised() {
-    return counted == null ? ExercisedCounts.EMPTY : counted;
+    return exercisedOrNull == null ? ExercisedCounts.EMPTY : exercisedOrNull;
   }
 
   /** Returns what the runs have tested. Runs of older releases are not counted. */
   public SeriesEvidence evidence() {
-    return tested == null ? SeriesEvidence.NONE : tested;
+    return evidenceOrNull == null ? SeriesEvidence.NONE : evidenceOrNull;
   }
 
   /**
@@ -256,7 +262,7 @@ public final class HuntRecord {
   public Optional<String> evidenceGap(GivenOptions given) {
     boolean foundInjectedBug =
         !accepted.isEmpty() && given.text(ClusterSettings.DEVIATION).isPresent();
-    if (foundInjectedBug || (tested == null && totals.runs() > 0)) {
+    if (foundInjectedBug || (evidenceOrNull == null && totals.runs() > 0)) {
       return Optional.empty();
     }
     return evidence().describeGap(faultsOf(given));
@@ -264,7 +270,7 @@ public final class HuntRecord {
 
   /** Like {@link #evidenceGap(GivenOptions)}, for the faults that were recorded. */
   public Optional<String> evidenceGap() {
-    if (tested == null && totals.runs() > 0) {
+    if (evidenceOrNull == null && totals.runs() > 0) {
       return Optional.empty();
     }
     return requestedFaults == null
@@ -331,15 +337,15 @@ public final class HuntRecord {
   }
 
   /** Returns the performance metrics of the runs. */
-  @JsonProperty
-  public HuntMetrics figures() {
-    return figures;
+  @JsonProperty("figures")
+  public HuntMetrics metrics() {
+    return metrics;
   }
 
   /** Returns the baseline metrics from an earlier hunt; null if there are none. */
-  @JsonProperty
-  public @Nullable HuntMetrics earlierFigures() {
-    return earlier;
+  @JsonProperty("earlierFigures")
+  public @Nullable HuntMetrics baselineMetrics() {
+    return baselineMetrics;
   }
 
   /**
@@ -347,7 +353,8 @@ public final class HuntRecord {
    * if it had too few runs.
    */
   void inheritBaseline(HuntRecord previous) {
-    earlier = previous.figures.hasEnoughRuns() ? previous.figures : previous.earlier;
+    baselineMetrics =
+        previous.metrics.hasEnoughRuns() ? previous.metrics : previous.baselineMetrics;
   }
 
   /** Returns one finding per kind, in order of first occurrence. */

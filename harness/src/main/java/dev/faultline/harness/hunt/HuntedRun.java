@@ -42,6 +42,8 @@ public record HuntedRun(
     Optional<String> baselineOutcome,
     ExercisedCounts exercised,
     Triage triage) {
+  /** The stored name of the determinism check, which is part of the kind of its finding. */
+  private static final String DETERMINISM_CHECKER = "repetition";
 
   /** Creates a run that was not stored. */
   public HuntedRun(
@@ -143,7 +145,7 @@ public record HuntedRun(
     List<CheckResult> results = new ArrayList<>(run.results());
     results.addFirst(
         new CheckResult(
-            "repetition",
+            DETERMINISM_CHECKER,
             unknown,
             "a run was made twice with one seed, and differs from event " + commonPrefix + " on",
             List.of(),

@@ -31,7 +31,7 @@ class CorpusTest {
 
   private static final long MILLI = 1_000_000;
 
-  private final Corpus leads = new Corpus();
+  private final Corpus corpus = new Corpus();
 
   private static HuntedRun run(long number, Map<String, Long> combinations) {
     return run(number, combinations, Map.of());
@@ -58,15 +58,15 @@ class CorpusTest {
   /** Returns what the runs with these numbers follow; some are fresh all the same. */
   private List<SequencedMap<ScenarioKey<?>, String>> followed(long from, long to) {
     return LongStream.rangeClosed(from, to)
-        .mapToObj(number -> leads.chooseBranch(number, new Seed(number), Corpus.MAX_LAG_RUNS))
+        .mapToObj(number -> corpus.chooseBranch(number, new Seed(number), Corpus.MAX_LAG_RUNS))
         .flatMap(Optional::stream)
         .toList();
   }
 
   @Test
   void laterRunsFollowOneThatGotWhereNoneHadBeen() {
-    leads.add(run(1, Map.of("a, then b", 5 * MILLI, "b, then a", 7 * MILLI + 1)));
-    leads.add(run(2, Map.of("a, then b", 3 * MILLI)));
+    corpus.add(run(1, Map.of("a, then b", 5 * MILLI, "b, then a", 7 * MILLI + 1)));
+    corpus.add(run(2, Map.of("a, then b", 3 * MILLI)));
     assertThat(followed(65, 164))
         .hasSizeBetween(30, 70)
         .allSatisfy(options ->
@@ -82,9 +82,9 @@ class CorpusTest {
     for (int number = 1; number <= 4; number++) {
       long length = List.of(3L, 7L, 5L, 7L).get(number - 1);
       GuidanceValue near = new GuidanceValue(length, 10, true);
-      leads.add(run(number, Map.of(), Map.of("queue", new BestGuidance(near, number * MILLI))));
+      corpus.add(run(number, Map.of(), Map.of("queue", new BestGuidance(near, number * MILLI))));
     }
-    assertThat(leads.activeEntries())
+    assertThat(corpus.activeEntries())
         .extracting(Corpus.CorpusEntry::number, Corpus.CorpusEntry::atMillis)
         .containsExactly(tuple(1L, 2L), tuple(2L, 3L));
   }
@@ -102,11 +102,11 @@ class CorpusTest {
   }
 
   private static long runsUntilFound(Seed hunt, boolean isTold) {
-    Corpus leads = new Corpus();
+    Corpus corpus = new Corpus();
     for (long number = 1; ; number++) {
       Seed seed = hunt.fork("run " + number);
       SequencedMap<ScenarioKey<?>, String> options =
-          leads
+          corpus
               .chooseBranch(number, seed, 1)
               .orElseGet(() -> new LinkedHashMap<>(Map.of(Scenario.SEED, seed.toString())));
       BestGuidance nearest = walk(options);
@@ -115,7 +115,7 @@ class CorpusTest {
       }
       HuntedRun made = run(number, Map.of(), isTold ? Map.of("backlog", nearest) : Map.of());
       made.generatedOptions().putAll(options);
-      leads.add(made);
+      corpus.add(made);
     }
   }
 
@@ -145,26 +145,26 @@ class CorpusTest {
 
   @Test
   void aLeadThatLedNowhereIsGivenUp() {
-    leads.add(run(1, Map.of("a, then b", 5L)));
+    corpus.add(run(1, Map.of("a, then b", 5L)));
     assertThat(followed(322, 400)).isEmpty();
-    leads.add(run(320, Map.of()));
-    assertThat(leads.activeEntries()).hasSize(1);
-    leads.add(run(321, Map.of()));
-    assertThat(leads.activeEntries()).isEmpty();
+    corpus.add(run(320, Map.of()));
+    assertThat(corpus.activeEntries()).hasSize(1);
+    corpus.add(run(321, Map.of()));
+    assertThat(corpus.activeEntries()).isEmpty();
   }
 
   @Test
   void runsThatMayBeMadeSideBySideDoNotFollowEachOther() {
-    leads.add(run(1, Map.of("a, then b", 5L)));
+    corpus.add(run(1, Map.of("a, then b", 5L)));
     assertThat(followed(2, 64)).isEmpty();
   }
 
   @Test
   void aBlockBeginsWithoutTheLeadsOfOthers() {
-    leads.add(run(Corpus.BLOCK_SIZE, Map.of("a, then b", 5L)));
+    corpus.add(run(Corpus.BLOCK_SIZE, Map.of("a, then b", 5L)));
     assertThat(followed(Corpus.BLOCK_SIZE + 65, Corpus.BLOCK_SIZE + 100)).isEmpty();
-    leads.add(run(Corpus.BLOCK_SIZE + 1, Map.of("a, then b", 5L)));
-    assertThat(leads.activeEntries())
+    corpus.add(run(Corpus.BLOCK_SIZE + 1, Map.of("a, then b", 5L)));
+    assertThat(corpus.activeEntries())
         .extracting(Corpus.CorpusEntry::number)
         .containsExactly(Corpus.BLOCK_SIZE + 1L);
   }
@@ -188,7 +188,7 @@ class CorpusTest {
   void aRunThatFollowedAnotherMayBeFollowedItself() {
     HuntedRun deeper = run(1, Map.of("a, then b", 5 * MILLI));
     deeper.generatedOptions().put(SimulatorFaultOptions.BRANCH, "2ms@0x1");
-    leads.add(deeper);
+    corpus.add(deeper);
     assertThat(followed(65, 70))
         .isNotEmpty()
         .allSatisfy(options ->

@@ -74,13 +74,13 @@ class HuntFileTest {
         .isEqualTo(written);
     assertThat(read.options()).isEqualTo(written.options());
     assertThat(read.record().totals()).isEqualTo(written.record().totals());
-    assertThat(read.record().moments()).isEqualTo(written.record().moments());
+    assertThat(read.record().coveragePoints()).isEqualTo(written.record().coveragePoints());
     assertThat(List.copyOf(read.record().findings()))
         .isEqualTo(List.copyOf(written.record().findings()));
-    assertThat(read.record().figures().stored()).isEqualTo(written.record().figures().stored());
-    assertThat(read.record().nearest()).isEqualTo(written.record().nearest());
-    assertThat(read.corpus().nearest()).isEqualTo(written.corpus().nearest());
-    assertThat(read.corpus().reached()).isEqualTo(written.corpus().reached());
+    assertThat(read.record().metrics().stored()).isEqualTo(written.record().metrics().stored());
+    assertThat(read.record().closestApproaches()).isEqualTo(written.record().closestApproaches());
+    assertThat(read.corpus().closestApproaches()).isEqualTo(written.corpus().closestApproaches());
+    assertThat(read.corpus().reachedPairs()).isEqualTo(written.corpus().reachedPairs());
     assertThat(List.copyOf(read.corpus().activeEntries()))
         .isEqualTo(List.copyOf(written.corpus().activeEntries()));
   }
@@ -117,14 +117,15 @@ class HuntFileTest {
     assertThat(whole.shard()).isEqualTo(Shard.UNSHARDED);
     assertThat(whole.record().totals())
         .isEqualTo(new HuntRecord.Totals(90_000, 1034, 20, 200, 7_200_000, 2, 0));
-    assertThat(whole.record().moments())
+    assertThat(whole.record().coveragePoints())
         .isEqualTo(
             Map.of("a leader stepped down", 6L, "a vote came late", 1L, "a read was late", 1L));
-    assertThat(whole.record().figures().stored())
+    assertThat(whole.record().metrics().stored())
         .isEqualTo(Map.of("write-syncs", Map.of(70, 1556L, 80, 2L)));
-    assertThat(whole.record().nearest())
+    assertThat(whole.record().closestApproaches())
         .containsExactly(Map.entry("queue", new GuidanceValue(1034, 100, true)));
-    assertThat(whole.corpus().reached()).containsExactly("a vote came late"); // It goes on there.
+    assertThat(whole.corpus().reachedPairs())
+        .containsExactly("a vote came late"); // It goes on there.
     assertThat(whole.record().findings())
         .containsExactly(
             new HuntFinding(
@@ -151,7 +152,7 @@ class HuntFileTest {
     HuntFinding all = runs.stream().reduce(HuntFinding::merge).orElseThrow();
 
     assertThat(all.number()).isEqualTo(7);
-    assertThat(all.others())
+    assertThat(all.otherRuns())
         .extracting(OtherRun::number)
         .isEqualTo(LongStream.rangeClosed(1, 51).filter(number -> number != 7).boxed().toList());
     assertThat(runs.reversed().stream().reduce(HuntFinding::merge)).contains(all);
@@ -196,7 +197,7 @@ class HuntFileTest {
             .replaceFirst("(?s)\"figures\" :.*?\\}\\s*\\},", "")
             .replaceFirst("(?s),\\s*\"reached\" :.*", "}"));
     HuntFile read = HuntFile.read(directory);
-    assertThat(read.record().totals().last()).isEqualTo(40);
+    assertThat(read.record().totals().lastRunNumber()).isEqualTo(40);
     assertThat(read.corpus().activeEntries()).isEmpty();
     assertThat(read.shard()).isEqualTo(Shard.UNSHARDED);
   }
@@ -206,17 +207,17 @@ class HuntFileTest {
   void aHuntIsComparedWithTheLastOfItsKind() throws Exception {
     hunt().write(directory);
     HuntFile same = followed(hunt().options());
-    assertThat(earlierFigures(same)).isEqualTo(hunt().record().figures().stored());
+    assertThat(earlierFigures(same)).isEqualTo(hunt().record().metrics().stored());
 
     same.write(directory); // It has made no run: the one before it stays the last that tells.
     assertThat(earlierFigures(followed(hunt().options())))
-        .isEqualTo(hunt().record().figures().stored());
+        .isEqualTo(hunt().record().metrics().stored());
 
-    assertThat(followed(new LinkedHashMap<>()).record().earlierFigures()).isNull();
+    assertThat(followed(new LinkedHashMap<>()).record().baselineMetrics()).isNull();
   }
 
   private static Object earlierFigures(HuntFile hunt) {
-    return Objects.requireNonNull(hunt.record().earlierFigures()).stored();
+    return Objects.requireNonNull(hunt.record().baselineMetrics()).stored();
   }
 
   private HuntFile followed(SequencedMap<ScenarioKey<?>, String> options) throws Exception {
