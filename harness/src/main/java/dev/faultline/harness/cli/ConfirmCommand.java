@@ -216,8 +216,7 @@ final class ConfirmCommand extends FaultlineCommand {
     GivenOptions oldOptions =
         oldProgram == null ? recorded : recorded.with(ClusterSettings.PROGRAM, oldProgram);
     List<String> changed;
-    Scenario first =
-        Scenario.resolve(oldOptions.overlaidWith(GivenOptions.ofOptions(nearby.options(0))));
+    Scenario first = Scenario.resolve(oldOptions.overlaidWith(nearby.options(0)));
     try (RunSetup setup = RunSetup.of(first)) {
       changed = ProgramChecksums.read(original).missingFrom(ProgramChecksums.of(setup.request()));
     }

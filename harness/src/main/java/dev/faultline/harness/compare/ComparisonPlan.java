@@ -24,9 +24,9 @@ import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.fault.Variant;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ public record ComparisonPlan(
     Seed seed,
     Optional<ScenarioGenerator> generator) {
 
-  private static final String WARM_UP_DURATION = "10s";
+  private static final Duration WARM_UP_DURATION = Duration.ofSeconds(10);
   private static final ScenarioKey<?> STALLED_HOLDERS =
       Scenario.key("stalled-holders").orElseThrow();
 
@@ -253,12 +253,13 @@ public record ComparisonPlan(
    * slowest in a JVM's first run, which would otherwise always penalize the first system.
    */
   RunSetup prepareWarmUp(Path runs) {
-    Map<ScenarioKey<?>, String> overrides = new HashMap<>();
-    overrides.put(Scenario.SEED, seed.fork("warm-up").toString());
-    overrides.put(Scenario.NAME, "warm-up");
-    overrides.put(LoadSettings.DURATION, WARM_UP_DURATION);
-    overrides.put(FaultSettings.FAULTS, "none");
-    overrides.put(FaultSettings.PLAN, "");
+    GivenOptions overrides =
+        GivenOptions.NONE
+            .withValue(Scenario.SEED, seed.fork("warm-up"))
+            .withValue(Scenario.NAME, "warm-up")
+            .withValue(LoadSettings.DURATION, WARM_UP_DURATION)
+            .withValue(FaultSettings.FAULTS, List.of())
+            .withValue(FaultSettings.PLAN, Optional.empty());
     return prepare(systems.firstEntry().getKey(), overrides, runs);
   }
 
@@ -267,21 +268,21 @@ public record ComparisonPlan(
   }
 
   RunSetup prepareRun(Seed roundSeed, String system, Path runs) {
-    Map<ScenarioKey<?>, String> overrides = new HashMap<>();
-    if (generator.isPresent()) {
-      overrides.putAll(generator.get().generate(roundSeed));
-    }
-    overrides.put(Scenario.SEED, roundSeed.toString());
-    overrides.put(Scenario.NAME, system.replaceAll("[^A-Za-z0-9._+-]", "-"));
+    GivenOptions overrides =
+        generator
+            .map(each -> each.generate(roundSeed))
+            .orElse(GivenOptions.NONE)
+            .withValue(Scenario.SEED, roundSeed)
+            .with(Scenario.NAME, system.replaceAll("[^A-Za-z0-9._+-]", "-"));
     return prepare(system, overrides, runs);
   }
 
-  private RunSetup prepare(String system, Map<ScenarioKey<?>, String> overrides, Path runs) {
+  private RunSetup prepare(String system, GivenOptions overrides, Path runs) {
     Scenario scenario =
         Scenario.resolve(
             Objects.requireNonNull(systems.get(system), system)
                 .applyTo(options)
-                .overlaidWith(GivenOptions.ofOptions(overrides)));
+                .overlaidWith(overrides));
     return RunSetup.of(scenario, runs, List.of());
   }
 }

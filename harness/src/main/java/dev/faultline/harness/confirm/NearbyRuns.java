@@ -4,19 +4,17 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Branch;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
-import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.nemeses.plan.Trigger;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -40,22 +38,23 @@ public record NearbyRuns(Scenario scenario, FaultPlan plan) {
    * Returns the options that turn the original into the variation {@code number}. Even numbers keep
    * the seed, and with it the client operations and the rates of background faults.
    */
-  public SequencedMap<ScenarioKey<?>, String> options(int number) {
+  public GivenOptions options(int number) {
     Seed fresh = seed(number);
     boolean keepsSeed = number % 2 == 0;
-    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>();
-    options.put(Scenario.SEED, (keepsSeed ? scenario.seed() : fresh).toString());
+    GivenOptions options =
+        GivenOptions.NONE.withValue(Scenario.SEED, keepsSeed ? scenario.seed() : fresh);
     if (scenario.cluster().kind() == ClusterKind.SIMULATED) {
-      options.put(SimulatorFaultOptions.BRANCH, new Branch(Duration.ZERO, fresh).toString());
+      options =
+          options.withValue(
+              SimulatorFaultOptions.BRANCH, List.of(new Branch(Duration.ZERO, fresh)));
     }
-    options.put(FaultSettings.PLAN, new PlanJson().writeSingleLine(shiftedPlan(number)));
-    return options;
+    return options.withValue(
+        FaultSettings.PLAN, Optional.of(new PlanSource.Inline(shiftedPlan(number))));
   }
 
   /** Returns the variation {@code number} for the build that has the options {@code build}. */
   Candidate candidate(GivenOptions build, int number) {
-    return new Candidate(
-        build.overlaidWith(GivenOptions.ofOptions(options(number))), shiftedPlan(number));
+    return new Candidate(build.overlaidWith(options(number)), shiftedPlan(number));
   }
 
   private Seed seed(int number) {

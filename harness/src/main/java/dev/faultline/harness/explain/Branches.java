@@ -11,7 +11,6 @@ import dev.faultline.harness.vary.Variation;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.explain.FailureRate;
 import java.time.Duration;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The runs that branch from the explained run at one time, with their outcomes. */
@@ -66,8 +65,7 @@ final class Branches implements Variation {
                 scenario.simulatorFaults().branches().stream()
                     .filter(each -> each.at().compareTo(at) < 0),
                 Stream.of(added))
-            .map(Branch::toString)
-            .collect(Collectors.joining(",")));
+            .toList());
   }
 
   @Override

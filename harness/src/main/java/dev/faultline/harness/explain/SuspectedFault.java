@@ -22,7 +22,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -170,7 +169,7 @@ record SuspectedFault(String description, Branches without) {
     return candidate.with(
         SimulatorFaultOptions.WITHOUT,
         Stream.concat(candidate.scenario().simulatorFaults().disabled().stream(), Stream.of(fault))
-            .map(SimulatorFault::label)
-            .collect(Collectors.joining(",")));
+            .distinct()
+            .toList());
   }
 }

@@ -1,5 +1,8 @@
 package dev.faultline.harness.hunt;
 
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.nemeses.Roles;
@@ -47,15 +50,15 @@ record CallFaults(List<FaultSpec> kinds) implements Strategy {
     boolean hasRules = run.space().workloads().containsKey(RulesWorkload.NAME);
     boolean hitsCalls = random.nextInt(3) < (hasRules ? 2 : 1);
     if (hitsCalls || hasRules) {
-      run.choose(LoadSettings.RATE, random, "20", "20", "50");
-      run.choose(LoadSettings.CONCURRENCY, random, "4", "8");
-      run.set(LoadSettings.DURATION, "15s");
+      run.choose(LoadSettings.RATE, random, 20.0, 20.0, 50.0);
+      run.choose(LoadSettings.CONCURRENCY, random, 4, 8);
+      run.set(LoadSettings.DURATION, ofSeconds(15));
     }
     if (hitsCalls) {
       run.setFaults(
           random.nextInt(ONE_KIND_ONE_IN) == 0 ? List.of(RunDraft.pickOne(kinds, random)) : kinds);
-      run.set(FaultSettings.EVERY, "500ms");
-      run.choose(FaultSettings.FAULT_DURATION, random, "500ms", "1s");
+      run.set(FaultSettings.EVERY, ofMillis(500));
+      run.choose(FaultSettings.FAULT_DURATION, random, ofMillis(500), ofSeconds(1));
     }
   }
 }

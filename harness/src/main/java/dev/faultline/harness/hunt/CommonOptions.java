@@ -5,14 +5,22 @@ import static dev.faultline.nemeses.fault.StandardFault.KILL;
 import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
 import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
 import static dev.faultline.nemeses.fault.StandardFault.SLOW;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
 
+import dev.faultline.harness.interpreter.InterpreterSettings.ClientRouting;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.LoadSettings;
-import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.scenario.Workloads;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.workloads.Option;
+import dev.faultline.workloads.coordination.ExclusiveResourceWorkload;
+import dev.faultline.workloads.register.RegisterWorkload;
+import dev.faultline.workloads.revisions.WatchWorkload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,17 +33,20 @@ import java.util.stream.Stream;
  */
 final class CommonOptions implements Strategy {
 
-  static final ScenarioKey<?> PROGRESS_REQUESTS = Scenario.key("bookmarks").orElseThrow();
-  static final ScenarioKey<?> KEYS = Scenario.key("keys").orElseThrow();
-  static final ScenarioKey<?> OPS_PER_KEY = Scenario.key("ops-per-key").orElseThrow();
-  static final ScenarioKey<?> READERS = Scenario.key("readers").orElseThrow();
-  static final ScenarioKey<?> LOCKING = Scenario.key("locking").orElseThrow();
+  static final ScenarioKey<Boolean> PROGRESS_REQUESTS =
+      Workloads.keyOf(WatchWorkload.PROGRESS_REQUESTS);
+  static final ScenarioKey<Integer> KEYS = Workloads.keyOf(Option.KEYS);
+  static final ScenarioKey<Integer> OPS_PER_KEY = Workloads.keyOf(Option.OPERATIONS_PER_KEY);
+  static final ScenarioKey<Integer> READERS = Workloads.keyOf(RegisterWorkload.READERS);
+  static final ScenarioKey<Boolean> USE_LOCK_SERVICE =
+      Workloads.keyOf(ExclusiveResourceWorkload.USE_LOCK_SERVICE);
 
   /**
    * The option for lock holders that stall beyond their lease. Such clients violate lock guarantees
    * on their own.
    */
-  static final ScenarioKey<?> STALLED_HOLDERS = Scenario.key("sleepers").orElseThrow();
+  static final ScenarioKey<Integer> STALLED_HOLDERS =
+      Workloads.keyOf(ExclusiveResourceWorkload.STALL_PERCENT);
 
   /**
    * The workloads, repeated according to their weight. Registers find most consensus bugs fastest,
@@ -64,17 +75,29 @@ final class CommonOptions implements Strategy {
   public void apply(RunDraft run) {
     SearchSpace space = run.space();
     RandomGenerator random = run.random("scenario");
-    run.choose(ClusterSettings.NODES, random, "3", "3", "5");
-    run.choose(LoadSettings.CONCURRENCY, random, "2n", "4n", "6n");
-    run.choose(LoadSettings.CLIENTS, random, "pinned", "pinned", "roaming");
-    run.choose(LoadSettings.RATE, random, "50", "200", "400", "1000");
-    run.choose(LoadSettings.DURATION, random, "10s", "20s", "30s");
-    run.choose(ClusterSettings.ELECTION, random, "200ms", "500ms", "1s", "2s");
+    run.choose(ClusterSettings.NODES, random, 3, 3, 5);
+    run.chooseClientsPerNode(random, 2, 4, 6);
+    run.choose(
+        LoadSettings.CLIENTS,
+        random,
+        ClientRouting.PINNED,
+        ClientRouting.PINNED,
+        ClientRouting.ROAMING);
+    run.choose(LoadSettings.RATE, random, 50.0, 200.0, 400.0, 1000.0);
+    run.choose(LoadSettings.DURATION, random, ofSeconds(10), ofSeconds(20), ofSeconds(30));
+    run.choose(
+        ClusterSettings.ELECTION, random, ofMillis(200), ofMillis(500), ofSeconds(1), ofSeconds(2));
     run.setFaults(subset(SearchSpace.FAULTS, random));
-    run.choose(FaultSettings.EVERY, random, "1s", "2s", "4s", "8s");
-    run.choose(FaultSettings.FAULT_DURATION, random, "100ms", "500ms", "1s", "3s");
-    run.choose(READERS, random, "0", "50", "50", "90");
-    run.set(
+    run.choose(FaultSettings.EVERY, random, ofSeconds(1), ofSeconds(2), ofSeconds(4), ofSeconds(8));
+    run.choose(
+        FaultSettings.FAULT_DURATION,
+        random,
+        ofMillis(100),
+        ofMillis(500),
+        ofSeconds(1),
+        ofSeconds(3));
+    run.choose(READERS, random, 0, 50, 50, 90);
+    run.setText(
         ClusterSettings.ARGUMENTS,
         space.isBundledServer() ? RunDraft.pickOne(space.tuningArguments(), random) : "");
     run.heartbeatsPerTimeout =
@@ -91,9 +114,10 @@ final class CommonOptions implements Strategy {
       configureLongRun(run);
     }
     // Some clients wait until the server times out, and so receive its error.
-    run.choose(LoadSettings.TIMEOUT, random, "1s", "1s", "1s", "10s");
-    run.choose(LOCKING, random, "service", "recipe");
-    run.set(STALLED_HOLDERS, "0");
+    run.choose(
+        LoadSettings.TIMEOUT, random, ofSeconds(1), ofSeconds(1), ofSeconds(1), ofSeconds(10));
+    run.choose(USE_LOCK_SERVICE, random, true, false);
+    run.set(STALLED_HOLDERS, 0);
   }
 
   /**
@@ -103,13 +127,15 @@ final class CommonOptions implements Strategy {
    */
   private static void configureLongRun(RunDraft run) {
     run.isLong = true;
-    run.set(LoadSettings.DURATION, "5m");
-    run.set(LoadSettings.RATE, "100");
-    run.set(ClusterSettings.ELECTION, "2s");
+    run.set(LoadSettings.DURATION, ofMinutes(5));
+    run.set(LoadSettings.RATE, 100.0);
+    run.set(ClusterSettings.ELECTION, ofSeconds(2));
     run.setFaults(specs(PARTITION, PAUSE, SLOW));
-    run.set(FaultSettings.EVERY, "30s");
-    run.set(FaultSettings.FAULT_DURATION, "3s");
-    run.set(SimulatorFaultOptions.WITHOUT, "flicker,outage,decay");
+    run.set(FaultSettings.EVERY, ofSeconds(30));
+    run.set(FaultSettings.FAULT_DURATION, ofSeconds(3));
+    run.set(
+        SimulatorFaultOptions.WITHOUT,
+        List.of(SimulatorFault.POWER_LOSS, SimulatorFault.DISK_ERRORS, SimulatorFault.BIT_ROT));
   }
 
   /**
@@ -119,15 +145,15 @@ final class CommonOptions implements Strategy {
    * because the next write would hide that the previous one was lost.
    */
   private static void focusOnCrashes(RunDraft run, RandomGenerator random) {
-    run.choose(ClusterSettings.NODES, random, "3", "5", "5", "5");
-    run.choose(LoadSettings.RATE, random, "200", "400");
-    run.choose(LoadSettings.DURATION, random, "10s", "20s");
-    run.choose(OPS_PER_KEY, random, "10", "20", "150");
-    run.choose(FaultSettings.EVERY, random, "1s", "2s", "4s");
-    run.choose(FaultSettings.FAULT_DURATION, random, "1s", "2s");
+    run.choose(ClusterSettings.NODES, random, 3, 5, 5, 5);
+    run.choose(LoadSettings.RATE, random, 200.0, 400.0);
+    run.choose(LoadSettings.DURATION, random, ofSeconds(10), ofSeconds(20));
+    run.choose(OPS_PER_KEY, random, 10, 20, 150);
+    run.choose(FaultSettings.EVERY, random, ofSeconds(1), ofSeconds(2), ofSeconds(4));
+    run.choose(FaultSettings.FAULT_DURATION, random, ofSeconds(1), ofSeconds(2));
     run.chooseFaults(random, specs(KILL), specs(KILL), specs(KILL, PAUSE), specs(KILL, PARTITION));
     // Often off, because a wrong progress notification to a watcher would mask other bugs.
-    run.choose(PROGRESS_REQUESTS, run.random("leases"), "yes", "no", "no");
+    run.choose(PROGRESS_REQUESTS, run.random("leases"), true, false, false);
   }
 
   /**

@@ -6,12 +6,14 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.assertions.AssertionsChecker.BestGuidance;
 import dev.faultline.checkers.assertions.GuidanceValue;
 import dev.faultline.harness.Seed;
+import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Branch;
 import dev.faultline.results.campaign.Shard;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
@@ -154,7 +156,7 @@ public final class Corpus {
    * @param seed the run's seed
    * @param minAge the minimum age of the entry, in runs
    */
-  Optional<SequencedMap<ScenarioKey<?>, String>> chooseBranch(long number, Seed seed, int minAge) {
+  Optional<GivenOptions> chooseBranch(long number, Seed seed, int minAge) {
     List<CorpusEntry> eligible =
         entries.stream()
             .filter(corpusEntry ->
@@ -167,12 +169,10 @@ public final class Corpus {
       return Optional.empty();
     }
     CorpusEntry corpusEntry = eligible.get(random.nextInt(eligible.size()));
-    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(corpusEntry.options());
-    options.merge(
-        SimulatorFaultOptions.BRANCH,
-        new Branch(Duration.ofMillis(corpusEntry.atMillis()), seed).toString(),
-        (before, next) -> before + "," + next);
-    return Optional.of(options);
+    GivenOptions options = GivenOptions.ofOptions(corpusEntry.options());
+    List<Branch> branches = new ArrayList<>(options.value(SimulatorFaultOptions.BRANCH));
+    branches.add(new Branch(Duration.ofMillis(corpusEntry.atMillis()), seed));
+    return Optional.of(options.withValue(SimulatorFaultOptions.BRANCH, branches));
   }
 
   /** Returns all pairs of coverage points reached in the current block. */

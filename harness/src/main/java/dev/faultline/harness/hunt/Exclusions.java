@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -106,6 +105,6 @@ record Exclusions(List<String> names) implements Strategy {
         names.stream()
             .filter(name -> name.startsWith(prefix))
             .map(name -> name.substring(prefix.length()))
-            .collect(Collectors.joining(",")));
+            .toList());
   }
 }

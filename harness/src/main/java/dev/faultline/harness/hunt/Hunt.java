@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -173,8 +172,7 @@ public final class Hunt {
   }
 
   /** Repeats a run from an earlier hunt, as run number 0. Returns empty if the hunt has ended. */
-  Optional<HuntedRun> repeat(SequencedMap<ScenarioKey<?>, String> options)
-      throws IOException, EnvironmentException {
+  Optional<HuntedRun> repeat(GivenOptions options) throws IOException, EnvironmentException {
     if (series.isInterrupted() || stopSignal.isDone()) {
       return Optional.empty();
     }
@@ -239,8 +237,7 @@ public final class Hunt {
 
   private Scenario scenario(int number) {
     return Scenario.resolve(
-        commonOptions.overlaidWith(
-            GivenOptions.ofOptions(generator.generate(seed.fork("run " + number)))));
+        commonOptions.overlaidWith(generator.generate(seed.fork("run " + number))));
   }
 
   /** Returns a checksum of the build and of the options, which may come from files. */
@@ -275,7 +272,7 @@ public final class Hunt {
             }
             next = Corpus.next(number, shard);
             Seed runSeed = seed.fork("run " + number);
-            Optional<SequencedMap<ScenarioKey<?>, String>> guidedOptions =
+            Optional<GivenOptions> guidedOptions =
                 corpus
                     .chooseBranch(number, runSeed, maxLag)
                     .or(() -> siteSearch.targetedOptions(number, runSeed, sites));
@@ -300,11 +297,8 @@ public final class Hunt {
   }
 
   /** Omits the {@code ignored} keys, about which the command that reproduces a run would warn. */
-  private SequencedMap<ScenarioKey<?>, String> generateOptions(
-      Seed runSeed, List<ScenarioKey<?>> ignored) {
-    SequencedMap<ScenarioKey<?>, String> options = generator.generate(runSeed);
-    ignored.forEach(options::remove);
-    return options;
+  private GivenOptions generateOptions(Seed runSeed, List<ScenarioKey<?>> ignored) {
+    return generator.generate(runSeed).withoutAll(ignored::contains);
   }
 
   /** Returns whether the hunt has reached its time limit or was stopped. */
@@ -321,10 +315,9 @@ public final class Hunt {
   }
 
   /** Executes one run; returns empty if it was abandoned. */
-  private Optional<HuntedRun> executeRun(
-      long number, SequencedMap<ScenarioKey<?>, String> options, GivenOptions common)
+  private Optional<HuntedRun> executeRun(long number, GivenOptions options, GivenOptions common)
       throws IOException, EnvironmentException {
-    Scenario scenario = Scenario.resolve(common.overlaidWith(GivenOptions.ofOptions(options)));
+    Scenario scenario = Scenario.resolve(common.overlaidWith(options));
     StorageOptions storageOptions = storage;
     try (RunSetup setup =
         storageOptions == null
@@ -332,7 +325,7 @@ public final class Hunt {
             : RunSetup.of(
                 scenario,
                 storageOptions.runsDirectory(),
-                storageOptions.reproduceCommands().apply(number, options))) {
+                storageOptions.reproduceCommands().apply(number, options.texts()))) {
       RunRequest request = setup.request();
       if (!request.simulatesPrograms()) {
         return executeRun(number, options, () -> SimulatedRun.of(request, stopSignal), false)
@@ -385,14 +378,14 @@ public final class Hunt {
   }
 
   private static Optional<HuntedRun> executeRun(
-      long number, SequencedMap<ScenarioKey<?>, String> options, RunTask task, boolean isUnmodified)
+      long number, GivenOptions options, RunTask task, boolean isUnmodified)
       throws IOException, EnvironmentException {
     try {
-      return task.execute().map(run -> new HuntedRun(number, options, run));
+      return task.execute().map(run -> new HuntedRun(number, options.texts(), run));
     } catch (Simulator.HangException e) {
       throw e;
     } catch (EnvironmentException e) {
-      return Optional.of(HuntedRun.failedToStart(number, options, e, isUnmodified));
+      return Optional.of(HuntedRun.failedToStart(number, options.texts(), e, isUnmodified));
     }
   }
 
@@ -408,9 +401,11 @@ public final class Hunt {
     if (baseline.isEmpty() || !run.hasUnacceptedViolation() || !comparedKinds.add(run.kind())) {
       return Optional.empty();
     }
-    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run.generatedOptions());
-    options.put(ClusterSettings.SYSTEM, baseline.get());
-    options.put(ClusterSettings.PROGRAM, ""); // --program names the hunted build.
+    // --program names the hunted build.
+    GivenOptions options =
+        GivenOptions.ofOptions(run.generatedOptions())
+            .with(ClusterSettings.SYSTEM, baseline.get())
+            .withValue(ClusterSettings.PROGRAM, Optional.empty());
     Optional<HuntedRun> sameSeed = executeWithNewDriver(run.number(), options, common);
     if (sameSeed.isEmpty()) {
       return Optional.empty();
@@ -451,9 +446,9 @@ public final class Hunt {
    * another process, because a driver may carry state over from an earlier run.
    */
   private Optional<HuntedRun> executeWithNewDriver(
-      long number, SequencedMap<ScenarioKey<?>, String> options, GivenOptions common)
+      long number, GivenOptions options, GivenOptions common)
       throws IOException, EnvironmentException {
-    Scenario scenario = Scenario.resolve(common.overlaidWith(GivenOptions.ofOptions(options)));
+    Scenario scenario = Scenario.resolve(common.overlaidWith(options));
     try (RunSetup setup = RunSetup.of(scenario)) {
       return executeRun(number, options, () -> SimulatedRun.of(setup.request(), stopSignal), true);
     }

@@ -3,11 +3,15 @@ package dev.faultline.harness.hunt;
 import static dev.faultline.nemeses.fault.StandardFault.KILL;
 import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
 import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 
+import dev.faultline.harness.interpreter.InterpreterSettings.ClientRouting;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.Variants.SnapshotRule;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Failpoint.Action;
@@ -22,6 +26,7 @@ import dev.faultline.nemeses.plan.EndCondition;
 import dev.faultline.nemeses.plan.FailpointText;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** Makes some runs cut off a node until it has missed so many writes that it needs a snapshot. */
@@ -48,10 +53,11 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
       return;
     }
     rule.arguments().forEach(run::addArgument);
-    run.set(FaultSettings.UNTIL, new EndCondition.Writes(rule.writes()).toString());
-    run.set(LoadSettings.CLIENTS, "pinned"); // Watchers must stay with the node that lags.
-    run.set(LoadSettings.RATE, "100");
-    run.set(ClusterSettings.ELECTION, "500ms");
+    run.set(FaultSettings.UNTIL, Optional.of(new EndCondition.Writes(rule.writes())));
+    run.set(
+        LoadSettings.CLIENTS, ClientRouting.PINNED); // Watchers must stay with the node that lags.
+    run.set(LoadSettings.RATE, 100.0);
+    run.set(ClusterSettings.ELECTION, ofMillis(500));
     run.heartbeatsPerTimeout = 5;
     if (random.nextInt(4) > 0) { // Otherwise any workload, so that snapshots also hold leases.
       run.chooseWorkload(random, List.of("watch"));
@@ -64,17 +70,23 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
         List.of(new FaultSpec(KILL, Target.ONE)));
     int rate = run.space().isLinuxProgram() ? WRITE_RATE : JAVA_WRITE_RATE;
     int seconds = 1 + Math.ceilDiv(rule.writes(), rate);
-    run.set(FaultSettings.FAULT_DURATION, seconds + "s");
+    run.set(FaultSettings.FAULT_DURATION, ofSeconds(seconds));
     if (rule.writes() < MANY_WRITES) {
-      run.set(FaultSettings.EVERY, seconds + "s");
-      run.set(LoadSettings.DURATION, 3 * seconds + "s");
+      run.set(FaultSettings.EVERY, ofSeconds(seconds));
+      run.set(LoadSettings.DURATION, ofSeconds(3L * seconds));
     } else {
-      run.set(ClusterSettings.NODES, "3");
+      run.set(ClusterSettings.NODES, 3);
       // Other faults would hold up the writes.
-      run.set(SimulatorFaultOptions.WITHOUT, "loss,delay,stall,flicker");
+      run.set(
+          SimulatorFaultOptions.WITHOUT,
+          List.of(
+              SimulatorFault.LOSS,
+              SimulatorFault.DELAY,
+              SimulatorFault.STALL,
+              SimulatorFault.POWER_LOSS));
       run.remove(FaultSettings.FAILPOINT);
-      run.set(FaultSettings.EVERY, 2 * seconds + "s");
-      run.set(LoadSettings.DURATION, 5 * seconds / 2 + "s");
+      run.set(FaultSettings.EVERY, ofSeconds(2L * seconds));
+      run.set(LoadSettings.DURATION, ofSeconds(5L * seconds / 2));
     }
     if (random.nextInt(REPEATED_ONE_IN) == 0 && mayStallRenames(run.space())) {
       lagTwice(run, random);
@@ -95,9 +107,9 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
    */
   private static void lagTwice(RunDraft run, RandomGenerator random) {
     run.setFaults(List.of(PARTITION.on("n2")));
-    run.set(FaultSettings.EVERY, "45s");
-    run.set(LoadSettings.DURATION, "70s");
-    run.set(LoadSettings.RATE, "10");
+    run.set(FaultSettings.EVERY, ofSeconds(45));
+    run.set(LoadSettings.DURATION, ofSeconds(70));
+    run.set(LoadSettings.RATE, 10.0);
     Failpoint stall =
         new Failpoint(
             Action.STALL,
@@ -105,8 +117,9 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
             SitePattern.any(SiteCall.RENAME),
             random.nextInt(1, 3),
             /* isOptional= */ true);
-    run.setFailpoints(
-        List.of(new FailpointText(stall, "n2", Duration.ZERO, Duration.ofSeconds(70))));
-    run.pin(FaultSettings.FINAL_RESTART, "no"); // The stalled thread must get to continue.
+    run.set(
+        FaultSettings.FAILPOINT,
+        List.of(new FailpointText(stall, "n2", Duration.ZERO, ofSeconds(70))));
+    run.pin(FaultSettings.FINAL_RESTART, false); // The stalled thread must get to continue.
   }
 }

@@ -2,7 +2,6 @@ package dev.faultline.harness.hunt;
 
 import static dev.faultline.nemeses.fault.StandardFault.KILL;
 
-import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.nemeses.fault.FaultSpec;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -24,7 +23,7 @@ record MaintenanceMix(List<FaultSpec> operations) implements Strategy {
         run.hasOneNode()
             || faults.contains(KILL.any())
             || faults.contains(SearchSpace.POWER_CUT)
-            || run.get(FaultSettings.UNTIL).isPresent();
+            || run.hasEndCondition();
     if (random.nextDouble() < (mayCoincide ? PROBABILITY_WITH_CRASHES : DEFAULT_PROBABILITY)) {
       random
           .ints(2, 0, operations.size())

@@ -70,7 +70,9 @@ public final class RegressionReplay {
             Objects.equals(
                 options.get().get(ClusterSettings.ARGUMENTS),
                 entry.options().get(ClusterSettings.ARGUMENTS));
-        replay(options.get(), hasSameArguments ? Optional.of(entry.build()) : Optional.empty());
+        replay(
+            GivenOptions.ofOptions(options.get()),
+            hasSameArguments ? Optional.of(entry.build()) : Optional.empty());
       }
     }
     if (applicable == 0) {
@@ -92,7 +94,7 @@ public final class RegressionReplay {
                 passedWithChangedBuild == 0 ? "" : variations));
   }
 
-  private void replay(SequencedMap<ScenarioKey<?>, String> options, Optional<String> recordedBuild)
+  private void replay(GivenOptions options, Optional<String> recordedBuild)
       throws IOException, EnvironmentException {
     Optional<HuntedRun> run = hunt.repeat(options);
     if (run.isEmpty()) {
@@ -103,9 +105,7 @@ public final class RegressionReplay {
       Optional<NearbyRuns> variations = variationsIfChanged(options, recordedBuild);
       passedWithChangedBuild += variations.isPresent() ? 1 : 0;
       for (int i = 0; variations.isPresent() && i < MAX_VARIATIONS && !fails(run); i++) {
-        SequencedMap<ScenarioKey<?>, String> varied = new LinkedHashMap<>(options);
-        varied.putAll(variations.get().options(i));
-        run = hunt.repeat(varied);
+        run = hunt.repeat(options.overlaidWith(variations.get().options(i)));
         variationsTried += run.isPresent() ? 1 : 0;
       }
     }
@@ -117,8 +117,8 @@ public final class RegressionReplay {
   }
 
   private static Optional<NearbyRuns> variationsIfChanged(
-      SequencedMap<ScenarioKey<?>, String> options, Optional<String> recordedBuild) {
-    try (RunSetup setup = RunSetup.of(Scenario.resolve(GivenOptions.ofOptions(options)))) {
+      GivenOptions options, Optional<String> recordedBuild) {
+    try (RunSetup setup = RunSetup.of(Scenario.resolve(options))) {
       RunRequest request = setup.request();
       return recordedBuild.equals(Optional.of(ProgramChecksums.of(request).id()))
           ? Optional.empty()

@@ -5,6 +5,8 @@ import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
 import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
 import static dev.faultline.nemeses.fault.StandardFault.RESET;
 import static dev.faultline.nemeses.fault.StandardFault.SLOW;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -67,7 +69,7 @@ record RoleTargets(List<FaultSpec> faults) implements Strategy {
         Stream.of(RunDraft.pickOne(faults, random), RunDraft.pickOne(faults, random))
             .distinct()
             .toList());
-    run.choose(FaultSettings.EVERY, random, "2s", "4s");
-    run.choose(FaultSettings.FAULT_DURATION, random, "500ms", "1s", "3s");
+    run.choose(FaultSettings.EVERY, random, ofSeconds(2), ofSeconds(4));
+    run.choose(FaultSettings.FAULT_DURATION, random, ofMillis(500), ofSeconds(1), ofSeconds(3));
   }
 }

@@ -3,11 +3,12 @@ package dev.faultline.harness.hunt;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
-import dev.faultline.nemeses.plan.FailpointText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -29,12 +29,12 @@ final class RunDraft {
 
   private final SearchSpace space;
   private final Seed seed;
-  private final SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>();
+
   private final Set<ScenarioKey<?>> pinned = new HashSet<>();
   private final List<FaultSpec> addedFaults = new ArrayList<>();
   private final Map<String, String> arguments = new LinkedHashMap<>();
   private final Map<String, RandomGenerator> randomStreams = new HashMap<>();
-  private List<FaultSpec> faults = List.of();
+  private GivenOptions options = GivenOptions.NONE;
 
   /** The number of heartbeats per election timeout. */
   int heartbeatsPerTimeout;
@@ -51,7 +51,6 @@ final class RunDraft {
   RunDraft(SearchSpace space, Seed seed) {
     this.space = space;
     this.seed = seed;
-    space.given().text(FaultSettings.FAULTS).ifPresent(text -> pin(FaultSettings.FAULTS, text));
   }
 
   SearchSpace space() {
@@ -64,43 +63,59 @@ final class RunDraft {
   }
 
   /** Sets an option, unless it is {@linkplain #pin pinned}. */
-  void set(ScenarioKey<?> key, String value) {
+  <T> void set(ScenarioKey<T> key, T value) {
     if (!pinned.contains(key)) {
-      options.put(key, value);
+      replace(key, value);
+    }
+  }
+
+  /** Like {@link #set}, for a value in the syntax of the command line. */
+  void setText(ScenarioKey<?> key, String text) {
+    if (!pinned.contains(key)) {
+      options = options.with(key, text);
     }
   }
 
   /** Sets an option, even if it is pinned. */
-  void replace(ScenarioKey<?> key, String value) {
-    options.put(key, value);
+  <T> void replace(ScenarioKey<T> key, T value) {
+    options = options.withValue(key, value);
   }
 
   /** Withdraws the value that an earlier strategy has chosen. */
   void remove(ScenarioKey<?> key) {
-    options.remove(key);
+    options = options.without(key);
   }
 
   /** Sets an option to one of {@code values}. Repeating a value makes it more likely. */
-  void choose(ScenarioKey<?> key, RandomGenerator random, String... values) {
-    set(key, pickOne(List.of(values), random));
+  @SafeVarargs
+  final <T> void choose(ScenarioKey<T> key, RandomGenerator random, T... values) {
+    set(key, values[random.nextInt(values.length)]);
+  }
+
+  /** Sets the concurrency in proportion to the number of nodes, which may still change. */
+  void setClientsPerNode(int clients) {
+    setText(LoadSettings.CONCURRENCY, clients + "n");
+  }
+
+  void chooseClientsPerNode(RandomGenerator random, int... choices) {
+    setClientsPerNode(choices[random.nextInt(choices.length)]);
   }
 
   /** Sets an option to a value that later strategies cannot change. */
-  void pin(ScenarioKey<?> key, String value) {
-    if (key.equals(FaultSettings.FAULTS)) {
-      setFaults(FaultSettings.parseFaults(value));
-    } else {
-      set(key, value);
-    }
+  <T> void pin(ScenarioKey<T> key, T value) {
+    set(key, value);
+    pinned.add(key);
+  }
+
+  /** Like {@link #pin}, for a value from a system file. */
+  void pinText(ScenarioKey<?> key, String text) {
+    setText(key, text);
     pinned.add(key);
   }
 
   /** Sets the faults, unless the user or a variant of the system has chosen them. */
   void setFaults(List<FaultSpec> chosen) {
-    if (!pinned.contains(FaultSettings.FAULTS)) {
-      faults = chosen;
-      options.put(FaultSettings.FAULTS, FaultSettings.formatFaults(chosen));
-    }
+    set(FaultSettings.FAULTS, chosen);
   }
 
   /** Sets the faults to one of {@code choices}. Repeating a choice makes it more likely. */
@@ -109,13 +124,9 @@ final class RunDraft {
     setFaults(choices[random.nextInt(choices.length)]);
   }
 
-  void setFailpoints(List<FailpointText> failpoints) {
-    set(FaultSettings.FAILPOINT, FaultSettings.formatFailpoints(failpoints));
-  }
-
   /** Returns the faults chosen so far, without the {@linkplain #addFault added} ones. */
   List<FaultSpec> faults() {
-    return faults;
+    return get(FaultSettings.FAULTS).orElse(List.of());
   }
 
   /**
@@ -124,10 +135,10 @@ final class RunDraft {
    * @return whether the run now has that many nodes
    */
   boolean requireNodes(int minNodes) {
-    if (get(ClusterSettings.NODES).map(Integer::parseInt).orElse(minNodes) >= minNodes) {
+    if (get(ClusterSettings.NODES).orElse(minNodes) >= minNodes) {
       return true;
     }
-    options.put(ClusterSettings.NODES, Integer.toString(minNodes));
+    replace(ClusterSettings.NODES, minNodes);
     return space.given().text(ClusterSettings.NODES).isEmpty();
   }
 
@@ -153,12 +164,19 @@ final class RunDraft {
   }
 
   /** Returns the value that an option has so far. A value from the user takes precedence. */
-  Optional<String> get(ScenarioKey<?> key) {
-    return space.given().text(key).or(() -> Optional.ofNullable(options.get(key)));
+  <T> Optional<T> get(ScenarioKey<T> key) {
+    GivenOptions given = space.given();
+    GivenOptions all = given.text(key).isPresent() ? given : given.overlaidWith(options);
+    return all.text(key).map(unused -> all.value(key));
+  }
+
+  /** Returns whether faults end on a condition, such as a number of writes. */
+  boolean hasEndCondition() {
+    return get(FaultSettings.UNTIL).isPresent();
   }
 
   boolean hasOneNode() {
-    return get(ClusterSettings.NODES).orElse("").equals("1");
+    return get(ClusterSettings.NODES).orElse(0) == 1;
   }
 
   /** Returns whether strategies decide on the faults, because the user has not. */
@@ -167,8 +185,8 @@ final class RunDraft {
         && space.given().text(FaultSettings.PLAN).isEmpty();
   }
 
-  SequencedMap<ScenarioKey<?>, String> options() {
-    return new LinkedHashMap<>(options);
+  GivenOptions options() {
+    return options;
   }
 
   List<String> addedArguments() {

@@ -5,8 +5,10 @@ import static dev.faultline.nemeses.fault.StandardFault.CORRUPT;
 import static dev.faultline.nemeses.fault.StandardFault.KILL;
 import static dev.faultline.nemeses.fault.StandardFault.MEMBER;
 import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
+import static java.time.Duration.ofMillis;
 
 import dev.faultline.harness.Seed;
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -22,13 +24,9 @@ import dev.faultline.nemeses.fault.FaultSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +38,9 @@ import java.util.stream.Stream;
  * consistent with each other and with those that the user gave.
  */
 public final class ScenarioGenerator {
+  /** Overrides the cluster kind of a scenario file. */
+  private static final GivenOptions SIMULATED =
+      GivenOptions.NONE.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED);
 
   private static final List<FaultSpec> SINGLE_NODE_FAULTS = specs(KILL, PAUSE);
 
@@ -143,7 +144,7 @@ public final class ScenarioGenerator {
             CommonOptions.READERS,
             WatchOptions.STYLES,
             WatchOptions.TRAFFIC,
-            CommonOptions.LOCKING)
+            CommonOptions.USE_LOCK_SERVICE)
         .contains(key);
   }
 
@@ -152,76 +153,77 @@ public final class ScenarioGenerator {
   }
 
   /** Returns the generated options for the run with {@code seed}, in display order. */
-  public SequencedMap<ScenarioKey<?>, String> generate(Seed seed) {
+  public GivenOptions generate(Seed seed) {
     RunDraft run = new RunDraft(space, seed);
     strategies.forEach(strategy -> strategy.apply(run));
-    SequencedMap<ScenarioKey<?>, String> chosen = run.options();
     GivenOptions given = space.given();
-    if (!space.workloads().containsKey(chosen.get(Workloads.WORKLOAD))) {
-      chosen.remove(Workloads.WORKLOAD);
+    if (!space.workloads().containsKey(run.options().value(Workloads.WORKLOAD))) {
+      run.remove(Workloads.WORKLOAD);
     }
     // Given options take precedence. Values were drawn for them anyway, so that setting one option
     // does not change the others.
-    chosen.keySet().removeIf(key -> given.text(key).isPresent());
-    addArguments(run.addedArguments(), chosen);
+    GivenOptions chosen =
+        withArguments(
+            run.options().withoutAll(key -> given.text(key).isPresent()), run.addedArguments());
+
     // The remaining options must be consistent with the given and the generated ones.
-    Scenario scenario =
-        Scenario.resolve(
-            given
-                .overlaidWith(GivenOptions.ofOptions(chosen))
-                .with(ClusterSettings.CLUSTER, "simulated"));
-    fitTimes(scenario.cluster().options(), run.heartbeatsPerTimeout, chosen);
-    fitKeys(scenario.load().concurrency(), run.concurrentKeys, chosen);
-    chosen.computeIfPresent(
-        FaultSettings.FAULTS,
-        (unused, unused2) -> FaultSettings.formatFaults(fitFaults(scenario, run)));
-    if (space.faultsDisabled()) {
-      keepOnlyMaintenance(run, chosen);
+    Scenario scenario = Scenario.resolve(given.overlaidWith(chosen).overlaidWith(SIMULATED));
+    chosen = fitTimes(scenario.cluster().options(), run.heartbeatsPerTimeout, chosen);
+    chosen = fitKeys(scenario.load().concurrency(), run.concurrentKeys, chosen);
+    if (given.text(FaultSettings.FAULTS).isEmpty()) {
+      List<FaultSpec> faults = fitFaults(scenario, run);
+      chosen =
+          faults.isEmpty()
+              ? chosen.without(FaultSettings.FAULTS)
+              : chosen.withValue(FaultSettings.FAULTS, faults);
     }
-    removeUnused(scenario, chosen);
+    if (space.faultsDisabled()) {
+      chosen = withOnlyMaintenance(run, chosen);
+    }
+    chosen = withoutUnused(scenario, chosen);
     // Linux programs support none of the optional simulator faults.
     if (!space.isLinuxProgram() && given.text(SimulatorFaultOptions.WITH).isEmpty()) {
-      chosen.put(SimulatorFaultOptions.WITH, simulatorFaults(run));
+      chosen = chosen.withValue(SimulatorFaultOptions.WITH, simulatorFaults(run));
     }
-    chosen.values().removeIf(String::isEmpty);
-    chosen.putFirst(ClusterSettings.CLUSTER, "simulated"); // Overrides a scenario file.
-    chosen.putLast(Scenario.SEED, seed.toString());
-    return chosen;
+    GivenOptions all = SIMULATED.overlaidWith(chosen.without(ClusterSettings.CLUSTER));
+    return all.withoutAll(key -> all.text(key).isEmpty()).withValue(Scenario.SEED, seed);
   }
 
   /** Appends the generated arguments to the user's, except those that the user has set. */
-  private void addArguments(List<String> generated, Map<ScenarioKey<?>, String> chosen) {
+  private GivenOptions withArguments(GivenOptions chosen, List<String> generated) {
     List<String> givenNames = space.arguments().stream().map(SystemVariants::name).toList();
     List<String> arguments = new ArrayList<>(generated);
     arguments.removeIf(argument -> givenNames.contains(SystemVariants.name(argument)));
-    if (!arguments.isEmpty()) {
-      arguments.addAll(0, space.arguments());
-      chosen.put(ClusterSettings.ARGUMENTS, String.join(" ", arguments));
+    if (arguments.isEmpty()) {
+      return chosen;
     }
+    arguments.addAll(0, space.arguments());
+    return chosen.with(ClusterSettings.ARGUMENTS, String.join(" ", arguments));
   }
 
   /**
    * Adds the run's maintenance operations for a system that tolerates no faults. Planning them
    * would enable the simulator's background faults, so those are disabled explicitly.
    */
-  private void keepOnlyMaintenance(RunDraft run, Map<ScenarioKey<?>, String> chosen) {
+  private GivenOptions withOnlyMaintenance(RunDraft run, GivenOptions chosen) {
     List<FaultSpec> operations =
         run.addedFaults().stream().filter(space.maintenance()::contains).toList();
-    if (!operations.isEmpty()) {
-      chosen.put(FaultSettings.FAULTS, FaultSettings.formatFaults(operations));
-      chosen.put(
-          SimulatorFaultOptions.WITHOUT,
-          Stream.of(SimulatorFault.values())
-              .filter(fault -> !SimulatorFault.OPT_IN.contains(fault))
-              .map(SimulatorFault::label)
-              .collect(Collectors.joining(",")));
+    if (operations.isEmpty()) {
+      return chosen;
     }
+    return chosen
+        .withValue(FaultSettings.FAULTS, operations)
+        .withValue(
+            SimulatorFaultOptions.WITHOUT,
+            Stream.of(SimulatorFault.values())
+                .filter(fault -> !SimulatorFault.OPT_IN.contains(fault))
+                .toList());
   }
 
   private static void changeMembers(RunDraft run) {
     if (run.random("members").nextInt(MEMBER_CHANGES_ONE_IN) == 0
         && !run.hasOneNode()
-        && run.get(FaultSettings.UNTIL).isEmpty()
+        && !run.hasEndCondition()
         && run.addedFaults().stream().noneMatch(fault -> fault.kind() == CORRUPT)) {
       run.addFault(MEMBER.any());
     }
@@ -233,11 +235,11 @@ public final class ScenarioGenerator {
    */
   private static void restartAtEnd(RunDraft run) {
     boolean rewritesFiles =
-        run.get(FaultSettings.UNTIL).isPresent()
+        run.hasEndCondition()
             || run.addedFaults().stream().anyMatch(run.space().maintenance()::contains);
     boolean hasOnlyMaintenanceAdded = run.space().maintenance().containsAll(run.addedFaults());
     if (rewritesFiles && hasOnlyMaintenanceAdded && run.choosesFaults()) {
-      run.set(FaultSettings.FINAL_RESTART, "yes");
+      run.set(FaultSettings.FINAL_RESTART, true);
     }
   }
 
@@ -245,7 +247,7 @@ public final class ScenarioGenerator {
    * Randomly chooses the optional simulator faults. Each is more likely for Java servers, which get
    * few runs.
    */
-  private String simulatorFaults(RunDraft run) {
+  private List<SimulatorFault> simulatorFaults(RunDraft run) {
     RandomGenerator random = run.random("asked for");
     List<SimulatorFault> all = space.isBundledServer() ? BUNDLED_SERVER_FAULTS : JAVA_SERVER_FAULTS;
     int oneIn = space.isBundledServer() ? 4 : 2;
@@ -255,8 +257,7 @@ public final class ScenarioGenerator {
             fault -> fault != SimulatorFault.CONCURRENT_RECONFIGURATION || space.changesMembers())
         .filter(fault -> fault != SimulatorFault.CRASH_AFTER_WRITE || !space.faultsDisabled())
         .filter(fault -> fault == SimulatorFault.IDLE_CLIENTS || !run.isLong)
-        .map(SimulatorFault::storedName)
-        .collect(Collectors.joining(","));
+        .toList();
   }
 
   private List<FaultSpec> fitFaults(Scenario scenario, RunDraft run) {
@@ -270,40 +271,39 @@ public final class ScenarioGenerator {
     return Stream.concat(space.allowedAmong(faults).stream(), run.addedFaults().stream()).toList();
   }
 
-  private void fitTimes(SystemOptions times, int heartbeats, Map<ScenarioKey<?>, String> chosen) {
+  private GivenOptions fitTimes(SystemOptions times, int heartbeats, GivenOptions chosen) {
     if (space.given().text(ClusterSettings.HEARTBEAT).isEmpty()) {
       Duration heartbeat = times.electionTimeout().dividedBy(heartbeats);
-      chosen.put(ClusterSettings.HEARTBEAT, Math.max(1, heartbeat.toMillis()) + "ms");
-    } else if (space.given().text(ClusterSettings.ELECTION).isEmpty()) {
-      Duration minElectionTimeout = times.heartbeat().multipliedBy(heartbeats);
-      if (times.electionTimeout().compareTo(minElectionTimeout) < 0) {
-        chosen.put(ClusterSettings.ELECTION, minElectionTimeout.toMillis() + "ms");
-      }
+      return chosen.withValue(
+          ClusterSettings.HEARTBEAT, ofMillis(Math.max(1, heartbeat.toMillis())));
     }
+    Duration minElectionTimeout = times.heartbeat().multipliedBy(heartbeats);
+    return space.given().text(ClusterSettings.ELECTION).isEmpty()
+            && times.electionTimeout().compareTo(minElectionTimeout) < 0
+        ? chosen.withValue(ClusterSettings.ELECTION, ofMillis(minElectionTimeout.toMillis()))
+        : chosen;
   }
 
   /**
    * Makes the number of concurrent keys fit the number of clients, since each active key needs a
    * client.
    */
-  private void fitKeys(int concurrency, int keys, Map<ScenarioKey<?>, String> chosen) {
-    Optional<String> specified = space.given().text(CommonOptions.KEYS);
-    if (specified.isEmpty()) {
-      chosen.put(CommonOptions.KEYS, Integer.toString(Math.min(keys, concurrency)));
-    } else if (specified.get().matches("\\d{1,9}")
-        && Integer.parseInt(specified.get()) > concurrency) {
-      chosen.computeIfPresent(LoadSettings.CONCURRENCY, (unused, unused2) -> specified.get());
+  private GivenOptions fitKeys(int concurrency, int keys, GivenOptions chosen) {
+    if (space.given().text(CommonOptions.KEYS).isEmpty()) {
+      return chosen.withValue(CommonOptions.KEYS, Math.min(keys, concurrency));
     }
+    int givenKeys = space.given().value(CommonOptions.KEYS);
+    return givenKeys > concurrency && chosen.text(LoadSettings.CONCURRENCY).isPresent()
+        ? chosen.withValue(LoadSettings.CONCURRENCY, givenKeys)
+        : chosen;
   }
 
   /** Removes the options that have no effect, such as those of other workloads. */
-  private void removeUnused(Scenario scenario, Map<ScenarioKey<?>, String> chosen) {
-    chosen.keySet().removeIf(key -> !scenario.unusedWarnings(List.of(key)).isEmpty());
+  private GivenOptions withoutUnused(Scenario scenario, GivenOptions chosen) {
     Set<String> workloadOptions =
         Objects.requireNonNull(space.workloads().get(scenario.workload()));
-    chosen
-        .keySet()
-        .removeIf(
-            key -> Workloads.options().contains(key) && !workloadOptions.contains(key.word()));
+    return chosen.withoutAll(key ->
+        !scenario.unusedWarnings(List.of(key)).isEmpty()
+            || (Workloads.options().contains(key) && !workloadOptions.contains(key.word())));
   }
 }

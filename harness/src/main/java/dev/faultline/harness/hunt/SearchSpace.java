@@ -12,7 +12,7 @@ import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
 import static dev.faultline.nemeses.fault.StandardFault.RESET;
 import static dev.faultline.nemeses.fault.StandardFault.SLOW;
 
-import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -31,6 +31,7 @@ import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.Variant.DiskShape;
+import dev.faultline.workloads.revisions.WatchStyle;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -91,7 +92,7 @@ record SearchSpace(
     Map<FaultKind, List<FaultSpec>> faults = faults(scenario, systemDefaults);
     systemDefaults =
         faults.isEmpty()
-            ? systemDefaults.with(FaultSettings.FAULTS, "none")
+            ? systemDefaults.withValue(FaultSettings.FAULTS, List.of())
             : systemDefaults.without(FaultSettings.FAULTS); // Each run gets a random subset.
     if (scenario.cluster().nodes() >= MIN_REPLICATED_NODES) {
       systemDefaults = systemDefaults.without(ClusterSettings.NODES);
@@ -181,7 +182,7 @@ record SearchSpace(
     Map<String, Set<String>> workloads = new TreeMap<>();
     if (given.text(Workloads.WORKLOAD).isEmpty()) {
       for (String workload : new TreeSet<>(CommonOptions.ALL_WORKLOADS)) {
-        if (isPossible(requested, Workloads.WORKLOAD, workload)) {
+        if (supportsWorkloadOption(requested, Workloads.WORKLOAD, workload)) {
           Scenario candidate =
               Scenario.resolve(simulated(requested).with(Workloads.WORKLOAD, workload));
           workloads.put(workload, WorkloadCatalog.optionsOf(candidate));
@@ -196,34 +197,31 @@ record SearchSpace(
   private static boolean supports(GivenOptions requested, FaultSpec fault) {
     // A system may be configured or simulated differently if it gets this fault.
     Scenario scenario =
-        Scenario.resolve(simulated(requested).with(FaultSettings.FAULTS, fault.toString()));
+        Scenario.resolve(simulated(requested).withValue(FaultSettings.FAULTS, List.of(fault)));
     return RunSetup.hasSimulator(scenario, unused -> true)
         && RunSetup.supportedFaults(scenario).includes(fault);
   }
 
-  /** Returns whether the clients can keep watches open. This prepares a run, so it is slow. */
+  /** Returns whether the clients can keep watches open. This loads the system, so it is slow. */
   boolean hasWatchStreams() {
     return workloads.containsKey("watch")
-        && isPossible(given.with(Workloads.WORKLOAD, "watch"), WatchOptions.STYLES, "long-lived");
+        && supportsWorkloadOption(
+            given.with(Workloads.WORKLOAD, "watch"),
+            WatchOptions.STYLES,
+            Set.of(WatchStyle.LONG_LIVED));
   }
 
-  private static boolean isPossible(GivenOptions given, ScenarioKey<?> key, String value) {
+  /** Returns whether the workload suits the system, and uses all given options, with this value. */
+  private static <T> boolean supportsWorkloadOption(
+      GivenOptions given, ScenarioKey<T> key, T value) {
     List<ScenarioKey<?>> specified =
         Scenario.keys().stream().filter(each -> given.text(each).isPresent()).toList();
-    try {
-      Scenario candidate = Scenario.resolve(simulated(given).with(key, value));
-      if (!candidate.unusedWarnings(specified).isEmpty()) {
-        return false;
-      }
-      RunSetup.of(candidate).close();
-      return true;
-    } catch (UserError unused) {
-      return false;
-    }
+    Scenario candidate = Scenario.resolve(simulated(given).withValue(key, value));
+    return candidate.unusedWarnings(specified).isEmpty() && RunSetup.supportsWorkload(candidate);
   }
 
   private static GivenOptions simulated(GivenOptions options) {
-    return options.with(ClusterSettings.CLUSTER, "simulated");
+    return options.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED);
   }
 
   /** Returns whether the system is an in-process server that declares tunings, like ours. */

@@ -9,7 +9,6 @@ import dev.faultline.harness.hunt.SiteCoverage.Site;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Failpoint.Action;
@@ -19,11 +18,9 @@ import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.plan.FailpointText;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.function.ToDoubleFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -89,8 +86,7 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
   }
 
   /** Returns the options of run {@code number} if it is an aimed run. */
-  Optional<SequencedMap<ScenarioKey<?>, String>> targetedOptions(
-      long number, Seed seed, SiteCoverage coverage) {
+  Optional<GivenOptions> targetedOptions(long number, Seed seed, SiteCoverage coverage) {
     RandomGenerator random = seed.fork("call sites").random();
     if (number <= COLLECTING_RUNS || random.nextDouble() >= TARGETED_FRACTION) {
       return Optional.empty();
@@ -102,11 +98,9 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
     }
     Map.Entry<String, Site> first = removeWeighted(candidates, SiteSearch::priority, random);
     Site site = first.getValue();
-    SequencedMap<ScenarioKey<?>, String> options =
-        new LinkedHashMap<>(coverage.example(site).options());
+    GivenOptions options = GivenOptions.ofOptions(coverage.example(site).options());
     // A site may be reached only after a failpoint of the example, such as in the repair of a log.
-    List<FailpointText> earlier =
-        FaultSettings.parseFailpoints(options.getOrDefault(FaultSettings.FAILPOINT, ""));
+    List<FailpointText> earlier = options.value(FaultSettings.FAILPOINT);
     List<FailpointText> failpoints = new ArrayList<>();
     if (earlier.size() <= FAILPOINTS_PER_RUN) {
       failpoints.addAll(earlier);
@@ -116,12 +110,15 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
     while (earlier.isEmpty() && failpoints.size() < FAILPOINTS_PER_RUN && !candidates.isEmpty()) {
       failpoints.add(failpoint(removeWeighted(candidates, SiteSearch::priority, random), random));
     }
-    options.putLast(FaultSettings.FAILPOINT, FaultSettings.formatFailpoints(failpoints));
+
     // The example's seed repeats its fault plan, which a site that is seldom reached may need.
     boolean keepsSeed = site.runs() == 1 || random.nextBoolean();
-    options.putLast(
-        Scenario.SEED, keepsSeed ? options.getOrDefault(Scenario.SEED, "") : seed.toString());
-    return Optional.of(options);
+    return Optional.of(
+        options
+            .without(FaultSettings.FAILPOINT)
+            .without(Scenario.SEED)
+            .withValue(FaultSettings.FAILPOINT, failpoints)
+            .withValue(Scenario.SEED, keepsSeed ? options.value(Scenario.SEED) : seed));
   }
 
   /** Renames and syncs separate the states of a disk that recovery must handle. */

@@ -185,7 +185,7 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
       if (setting.isArgument()) {
         run.addArgument(name + "=" + value);
       } else {
-        run.pin(key(setting), value);
+        run.pinText(key(setting), value);
       }
     }
   }

@@ -9,6 +9,8 @@ import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
 import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
 import static dev.faultline.nemeses.fault.StandardFault.RESET;
 import static dev.faultline.nemeses.fault.StandardFault.SLOW;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -22,7 +24,6 @@ import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FailpointText;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -86,12 +87,12 @@ final class Themes implements Strategy {
   @Override
   public void apply(RunDraft run) {
     RandomGenerator random = run.random("theme");
-    run.choose(ClusterSettings.NODES, random, "3", "3", "3", "5");
+    run.choose(ClusterSettings.NODES, random, 3, 3, 3, 5);
     run.chooseWorkload(random, WORKLOADS);
-    run.choose(LoadSettings.RATE, random, "100", "200");
-    run.choose(LoadSettings.DURATION, random, "6s", "6s", "8s");
-    run.choose(LoadSettings.CONCURRENCY, random, "2n", "4n", "4n");
-    run.choose(ClusterSettings.ELECTION, random, "500ms", "500ms", "1s");
+    run.choose(LoadSettings.RATE, random, 100.0, 200.0);
+    run.choose(LoadSettings.DURATION, random, ofSeconds(6), ofSeconds(6), ofSeconds(8));
+    run.chooseClientsPerNode(random, 2, 4, 4);
+    run.choose(ClusterSettings.ELECTION, random, ofMillis(500), ofMillis(500), ofSeconds(1));
     run.heartbeatsPerTimeout = RunDraft.pickOne(List.of(5, 5, 10), random);
     List<Theme> weighted = new ArrayList<>();
     THEMES.stream()
@@ -107,8 +108,8 @@ final class Themes implements Strategy {
   /** Nodes crash and stay down long enough to miss updates. */
   private static void crashes(RunDraft run, RandomGenerator random) {
     run.chooseFaults(random, specs(KILL), specs(KILL), specs(KILL, PAUSE), specs(KILL, PARTITION));
-    run.choose(FaultSettings.EVERY, random, "1s", "2s");
-    run.choose(FaultSettings.FAULT_DURATION, random, "500ms", "1s");
+    run.choose(FaultSettings.EVERY, random, ofSeconds(1), ofSeconds(2));
+    run.choose(FaultSettings.FAULT_DURATION, random, ofMillis(500), ofSeconds(1));
   }
 
   /**
@@ -120,11 +121,11 @@ final class Themes implements Strategy {
     if (random.nextInt(4) > 0) { // Only this workload compacts often.
       run.chooseWorkload(random, List.of("watch"));
     }
-    run.choose(LoadSettings.RATE, random, "20", "40");
-    run.set(ClusterSettings.ELECTION, "200ms");
+    run.choose(LoadSettings.RATE, random, 20.0, 40.0);
+    run.set(ClusterSettings.ELECTION, ofMillis(200));
     run.setFaults(specs(KILL));
-    run.set(FaultSettings.EVERY, "700ms");
-    run.set(FaultSettings.FAULT_DURATION, "100ms");
+    run.set(FaultSettings.EVERY, ofMillis(700));
+    run.set(FaultSettings.FAULT_DURATION, ofMillis(100));
     run.heartbeatsPerTimeout = 5;
   }
 
@@ -132,13 +133,13 @@ final class Themes implements Strategy {
   private static void powerCuts(RunDraft run, RandomGenerator random) {
     run.chooseFaults(
         random, List.of(POWER_CUT), List.of(POWER_CUT), List.of(POWER_CUT, PARTITION.any()));
-    run.choose(FaultSettings.EVERY, random, "1s", "2s");
-    run.choose(FaultSettings.FAULT_DURATION, random, "200ms", "500ms");
-    run.set(CommonOptions.READERS, "0");
-    run.set(LoadSettings.RATE, "300"); // A power cut matters only while a write is in progress.
+    run.choose(FaultSettings.EVERY, random, ofSeconds(1), ofSeconds(2));
+    run.choose(FaultSettings.FAULT_DURATION, random, ofMillis(200), ofMillis(500));
+    run.set(CommonOptions.READERS, 0);
+    run.set(LoadSettings.RATE, 300.0); // A power cut matters only while a write is in progress.
     if (run.choosesFaults() && random.nextInt(4) > 0) {
-      run.set(FaultSettings.EVERY, "3s"); // Leaves time to recover between the cuts.
-      run.setFailpoints(cutsDuringSyncs(random));
+      run.set(FaultSettings.EVERY, ofSeconds(3)); // Leaves time to recover between the cuts.
+      run.set(FaultSettings.FAILPOINT, cutsDuringSyncs(random));
     }
   }
 
@@ -152,8 +153,8 @@ final class Themes implements Strategy {
             1,
             /* isOptional= */ true);
     return IntStream.range(0, 3)
-        .mapToObj(cut -> Duration.ofMillis(2_000L * cut + random.nextInt(200, 1_200)))
-        .map(from -> new FailpointText(powerLoss, "", from, Duration.ofMillis(200)))
+        .mapToObj(cut -> ofMillis(2_000L * cut + random.nextInt(200, 1_200)))
+        .map(from -> new FailpointText(powerLoss, "", from, ofMillis(200)))
         .toList();
   }
 
@@ -166,28 +167,28 @@ final class Themes implements Strategy {
         specs(SLOW, PARTITION),
         specs(LOSSY, PARTITION),
         specs(PARTITION));
-    run.set(FaultSettings.EVERY, "2s");
-    run.choose(FaultSettings.FAULT_DURATION, random, "1s", "2s");
+    run.set(FaultSettings.EVERY, ofSeconds(2));
+    run.choose(FaultSettings.FAULT_DURATION, random, ofSeconds(1), ofSeconds(2));
   }
 
   /** A node resumes after a pause, and then receives messages that were sent long ago. */
   private static void staleLeaders(RunDraft run, RandomGenerator random) {
     run.chooseWorkload(random, List.of("register"));
-    run.choose(CommonOptions.READERS, random, "50", "90");
+    run.choose(CommonOptions.READERS, random, 50, 90);
     run.chooseFaults(random, specs(PAUSE, SLOW), specs(PAUSE, PARTITION), specs(PAUSE, LOSSY));
-    run.set(FaultSettings.EVERY, "1s");
-    run.choose(FaultSettings.FAULT_DURATION, random, "700ms", "1s");
-    run.choose(LoadSettings.TIMEOUT, random, "1s", "10s");
+    run.set(FaultSettings.EVERY, ofSeconds(1));
+    run.choose(FaultSettings.FAULT_DURATION, random, ofMillis(700), ofSeconds(1));
+    run.choose(LoadSettings.TIMEOUT, random, ofSeconds(1), ofSeconds(10));
   }
 
   /** Nodes restart so quickly that the election in which they voted is still in progress. */
   private static void elections(RunDraft run, RandomGenerator random) {
-    run.set(ClusterSettings.ELECTION, "200ms");
+    run.set(ClusterSettings.ELECTION, ofMillis(200));
     run.chooseFaults(
         random, List.of(KILL.any(), new FaultSpec(SLOW, Target.ALL)), specs(KILL, PARTITION));
-    run.set(FaultSettings.EVERY, "500ms");
-    run.set(FaultSettings.FAULT_DURATION, "200ms");
-    run.set(LoadSettings.DURATION, "4s");
+    run.set(FaultSettings.EVERY, ofMillis(500));
+    run.set(FaultSettings.FAULT_DURATION, ofMillis(200));
+    run.set(LoadSettings.DURATION, ofSeconds(4));
     run.heartbeatsPerTimeout = 5;
   }
 
@@ -203,16 +204,16 @@ final class Themes implements Strategy {
    */
   private static void leases(RunDraft run, RandomGenerator random) {
     run.chooseWorkload(random, LEASE_WORKLOADS);
-    run.set(ClusterSettings.NODES, "3");
-    run.set(LoadSettings.CONCURRENCY, "2n");
-    run.set(LoadSettings.RATE, "100");
-    run.set(LoadSettings.DURATION, "20s");
+    run.set(ClusterSettings.NODES, 3);
+    run.setClientsPerNode(2);
+    run.set(LoadSettings.RATE, 100.0);
+    run.set(LoadSettings.DURATION, ofSeconds(20));
     run.chooseFaults(
         random,
         List.of(LEADER_DISK_STALL),
         List.of(LEADER_DISK_STALL),
         List.of(LEADER_DISK_STALL, PAUSE.any()));
-    run.set(FaultSettings.EVERY, "8s");
-    run.set(FaultSettings.FAULT_DURATION, "5s");
+    run.set(FaultSettings.EVERY, ofSeconds(8));
+    run.set(FaultSettings.FAULT_DURATION, ofSeconds(5));
   }
 }

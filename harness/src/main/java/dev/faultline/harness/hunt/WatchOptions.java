@@ -1,8 +1,22 @@
 package dev.faultline.harness.hunt;
 
-import dev.faultline.harness.scenario.FaultSettings;
-import dev.faultline.harness.scenario.Scenario;
+import static dev.faultline.workloads.revisions.WatchStyle.FUTURE;
+import static dev.faultline.workloads.revisions.WatchStyle.LONG_LIVED;
+import static dev.faultline.workloads.revisions.WatchStyle.PAST;
+import static dev.faultline.workloads.revisions.WatchStyle.SHARED;
+import static dev.faultline.workloads.revisions.WatchStyle.SLOW;
+import static dev.faultline.workloads.revisions.WatchTraffic.DELETES;
+import static dev.faultline.workloads.revisions.WatchTraffic.FREQUENT_COMPACTION;
+import static dev.faultline.workloads.revisions.WatchTraffic.FRESH_KEYS;
+import static dev.faultline.workloads.revisions.WatchTraffic.NO_COMPACTION;
+import static dev.faultline.workloads.revisions.WatchTraffic.VARIED_SIZES;
+
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.Workloads;
+import dev.faultline.workloads.revisions.WatchStyle;
+import dev.faultline.workloads.revisions.WatchTraffic;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -12,20 +26,20 @@ import java.util.random.RandomGenerator;
  */
 final class WatchOptions implements Strategy {
 
-  static final ScenarioKey<?> STYLES = Scenario.key("watch-styles").orElseThrow();
-  static final ScenarioKey<?> TRAFFIC = Scenario.key("watch-traffic").orElseThrow();
+  static final ScenarioKey<Set<WatchStyle>> STYLES = Workloads.keyOf(WatchStyle.OPTION);
+  static final ScenarioKey<Set<WatchTraffic>> TRAFFIC = Workloads.keyOf(WatchTraffic.OPTION);
 
   @Override
   public void apply(RunDraft run) {
     RandomGenerator random = run.random("watch options");
-    boolean needsSnapshot = run.get(FaultSettings.UNTIL).isPresent();
+    boolean needsSnapshot = run.hasEndCondition();
     if (needsSnapshot && random.nextInt(4) > 0) {
       keepHistory(run, random);
     } else if (run.isNearlyIdle) {
       compactDeletions(run, random);
     } else {
       switch (random.nextInt(8)) {
-        case 0 -> run.choose(TRAFFIC, random, "standard", "deletes,frequent-compaction");
+        case 0 -> run.choose(TRAFFIC, random, Set.of(), EnumSet.of(DELETES, FREQUENT_COMPACTION));
         case 1, 2 -> keepHistory(run, random);
         case 3, 4, 5 -> overloadStreams(run, random);
         default -> compactDeletions(run, random);
@@ -34,21 +48,39 @@ final class WatchOptions implements Strategy {
   }
 
   private static void keepHistory(RunDraft run, RandomGenerator random) {
-    run.choose(STYLES, random, "long-lived", "long-lived,future", "long-lived,shared,future");
-    run.choose(TRAFFIC, random, "no-compaction", "no-compaction", "deletes,no-compaction");
-  }
-
-  private static void overloadStreams(RunDraft run, RandomGenerator random) {
-    run.choose(STYLES, random, "long-lived,slow,shared,past", "long-lived,slow,past,future");
+    run.choose(
+        STYLES,
+        random,
+        EnumSet.of(LONG_LIVED),
+        EnumSet.of(LONG_LIVED, FUTURE),
+        EnumSet.of(LONG_LIVED, SHARED, FUTURE));
     run.choose(
         TRAFFIC,
         random,
-        "varied-sizes,frequent-compaction",
-        "deletes,varied-sizes,frequent-compaction");
+        EnumSet.of(NO_COMPACTION),
+        EnumSet.of(NO_COMPACTION),
+        EnumSet.of(DELETES, NO_COMPACTION));
+  }
+
+  private static void overloadStreams(RunDraft run, RandomGenerator random) {
+    run.choose(
+        STYLES,
+        random,
+        EnumSet.of(LONG_LIVED, SLOW, SHARED, PAST),
+        EnumSet.of(LONG_LIVED, SLOW, PAST, FUTURE));
+    run.choose(
+        TRAFFIC,
+        random,
+        EnumSet.of(VARIED_SIZES, FREQUENT_COMPACTION),
+        EnumSet.of(DELETES, VARIED_SIZES, FREQUENT_COMPACTION));
   }
 
   private static void compactDeletions(RunDraft run, RandomGenerator random) {
-    run.choose(STYLES, random, "past", "long-lived,past");
-    run.choose(TRAFFIC, random, "deletes,frequent-compaction", "fresh-keys,frequent-compaction");
+    run.choose(STYLES, random, EnumSet.of(PAST), EnumSet.of(LONG_LIVED, PAST));
+    run.choose(
+        TRAFFIC,
+        random,
+        EnumSet.of(DELETES, FREQUENT_COMPACTION),
+        EnumSet.of(FRESH_KEYS, FREQUENT_COMPACTION));
   }
 }

@@ -4,7 +4,7 @@
  *
  * <p>{@code SearchSpace} determines once what the system supports. For each run, {@code
  * ScenarioGenerator} passes a {@code RunDraft} through a list of {@code Strategy} objects. The
- * result is only a list of options, which is why {@code faultline run} can reproduce it.
+ * result is only a list of typed options, which is why {@code faultline run} can reproduce it.
  *
  * <p>Tested by {@code HuntTest} and {@code ScenarioGeneratorTest}.
  */

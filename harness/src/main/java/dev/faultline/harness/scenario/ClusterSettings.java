@@ -144,11 +144,7 @@ public record ClusterSettings(
               "N",
               "5",
               "Number of nodes, from 1 to 9.",
-              (given, all) ->
-                  SERVICES.read(all).isEmpty()
-                      ? Option.numberBetween(
-                          1, MAX_NODES, listedNodeCount(all).orElseGet(given::text))
-                      : SERVICES.read(all).size(),
+              new NodeCountReader(),
               String::valueOf)
           .unusedWhen(scenario ->
               Scenario.reasonIf(
@@ -202,5 +198,21 @@ public record ClusterSettings(
 
   static List<String> nodeNames(int nodes) {
     return IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();
+  }
+
+  /** Reads {@code --nodes}, which a list of services, hosts or endpoints overrides. */
+  private static final class NodeCountReader implements ScenarioKey.Reader<Integer> {
+    @Override
+    public Integer read(GivenOptions.RawValue given, GivenOptions all) {
+      return Option.numberBetween(1, MAX_NODES, given.text());
+    }
+
+    @Override
+    public Optional<Integer> impliedBy(GivenOptions all) {
+      List<String> services = SERVICES.read(all);
+      return services.isEmpty()
+          ? listedNodeCount(all).map(count -> Option.numberBetween(1, MAX_NODES, count))
+          : Optional.of(services.size());
+    }
   }
 }

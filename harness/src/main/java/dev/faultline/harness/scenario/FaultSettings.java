@@ -184,24 +184,19 @@ public record FaultSettings(
           FAILPOINT);
 
   /** Parses the value of {@code --faults}, without checking that the faults exist. */
-  public static List<FaultSpec> parseFaults(String text) {
+  private static List<FaultSpec> parseFaults(String text) {
     return text.equalsIgnoreCase(NONE)
         ? List.of()
         : COMMAS.splitToStream(text).map(FaultSpec::parse).toList();
   }
 
-  /** Formats the value of {@code --faults}. */
-  public static String formatFaults(List<FaultSpec> faults) {
-    return Joiner.on(",").join(faults);
-  }
-
   /** Parses the value of {@code --failpoint}. */
-  public static List<FailpointText> parseFailpoints(String text) {
+  private static List<FailpointText> parseFailpoints(String text) {
     return COMMAS.splitToStream(text).map(FailpointText::parse).toList();
   }
 
   /** Formats the value of {@code --failpoint}. */
-  public static String formatFailpoints(List<FailpointText> failpoints) {
+  private static String formatFailpoints(List<FailpointText> failpoints) {
     return Joiner.on(", ").join(failpoints);
   }
 

@@ -20,12 +20,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unparsed options from a scenario file and the command line, with the source position of each.
- * Immutable.
+ * Options before defaults are applied, in the order in which they were set. Those from a scenario
+ * file or the command line are text with a source position. Those that Faultline chooses itself are
+ * {@linkplain #withValue typed values}, and are never parsed. Immutable.
  *
  * <p>A scenario file is a flat YAML mapping. A list is equivalent to its elements separated by
  * commas.
@@ -42,8 +45,12 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options) {
    * @param parts the elements of a list, or a single string
    * @param position the source position: a file with line and column, or a command-line option
    * @param baseDirectory the directory against which relative paths are resolved
+   * @param typed the value from which the text was formatted; null if the text must be parsed
    */
-  record RawValue(List<String> parts, String position, Path baseDirectory) {
+  record RawValue(List<String> parts, String position, Path baseDirectory, @Nullable Object typed) {
+    RawValue(List<String> parts, String position, Path baseDirectory) {
+      this(parts, position, baseDirectory, null);
+    }
 
     RawValue(String text, String position) {
       this(List.of(text), position, WORKING_DIRECTORY);
@@ -215,6 +222,32 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options) {
     return overlaidWith(ofOptions(Map.of(key, text)));
   }
 
+  /** Returns a copy in which {@code key} has the typed {@code value}. */
+  public <T> GivenOptions withValue(ScenarioKey<T> key, T value) {
+    RawValue typed =
+        new RawValue(List.of(key.format(value)), "--" + key.word(), WORKING_DIRECTORY, value);
+    return overlaidWith(new GivenOptions(Map.of(key, typed)));
+  }
+
+  /**
+   * Returns the value of {@code key}, or its default.
+   *
+   * @throws UserError if its text is invalid
+   */
+  public <T> T value(ScenarioKey<T> key) {
+    return key.read(this);
+  }
+
+  /** Returns each option as command lines and stored results spell it. */
+  public SequencedMap<ScenarioKey<?>, String> texts() {
+    return new LinkedHashMap<>(Maps.transformValues(options, RawValue::text));
+  }
+
+  /** Returns a copy without the keys that match {@code isRemoved}. */
+  public GivenOptions withoutAll(Predicate<ScenarioKey<?>> isRemoved) {
+    return new GivenOptions(Maps.filterKeys(options, key -> !isRemoved.test(key)));
+  }
+
   public GivenOptions overlaidWith(GivenOptions overrides) {
     Map<ScenarioKey<?>, RawValue> merged = new LinkedHashMap<>(options);
     merged.putAll(overrides.options);
@@ -222,7 +255,7 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options) {
   }
 
   public GivenOptions without(ScenarioKey<?> key) {
-    return new GivenOptions(Maps.filterKeys(options, other -> !other.equals(key)));
+    return withoutAll(key::equals);
   }
 
   /** Returns the value given for {@code key}; empty if it is missing or blank. */

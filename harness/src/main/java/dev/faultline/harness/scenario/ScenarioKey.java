@@ -2,6 +2,7 @@ package dev.faultline.harness.scenario;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonKey;
+import com.google.common.base.Splitter;
 import dev.faultline.harness.UserError;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * A key of scenario files, which is also a command-line option. Immutable.
@@ -46,6 +48,11 @@ public record ScenarioKey<T>(
      * @throws IllegalArgumentException if the value is invalid; the message explains why
      */
     T read(GivenOptions.RawValue given, GivenOptions all);
+
+    /** Returns the value that other options dictate, whatever is given for this key. */
+    default Optional<T> impliedBy(GivenOptions all) {
+      return Optional.empty();
+    }
   }
 
   /**
@@ -213,10 +220,39 @@ public record ScenarioKey<T>(
     return !writer.apply(read(all)).isEmpty();
   }
 
+  /** Formats a value for the command line. That is its YAML form without brackets and quotes. */
+  String format(T value) {
+    if (isFlag() && value instanceof Boolean isOn) {
+      return isOn ? "yes" : "no";
+    }
+    if (value instanceof Duration time
+        && time.isPositive()
+        && time.equals(Duration.ofMinutes(time.toMinutes()))
+        && !Workloads.options().contains(this)) {
+      return time.toMinutes() + "m";
+    }
+    String yaml = writer.apply(value);
+    return storedText(
+        yaml.startsWith("[")
+            ? Splitter.on(", ")
+                .splitToStream(yaml.substring(1, yaml.length() - 1))
+                .map(ScenarioKey::unquoted)
+                .collect(Collectors.joining(","))
+            : unquoted(yaml));
+  }
+
+  private static String unquoted(String yaml) {
+    return yaml.startsWith("'") ? yaml.substring(1, yaml.length() - 1).replace("''", "'") : yaml;
+  }
+
+  @SuppressWarnings("unchecked") // GivenOptions.withValue accepts only a value of this key's type.
   T read(GivenOptions all) {
     GivenOptions.RawValue given = all.valueOrDefault(this);
     try {
-      return reader.read(given, all);
+      Object typed = given.typed();
+      return reader
+          .impliedBy(all)
+          .orElseGet(() -> typed == null ? reader.read(given, all) : (T) typed);
     } catch (IllegalArgumentException e) {
       throw new UserError(given.position(), String.valueOf(e.getMessage()));
     } catch (PlanException e) {

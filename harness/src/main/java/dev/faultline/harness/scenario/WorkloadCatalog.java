@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -220,17 +221,28 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
   private static Workload create(WorkloadFactory factory, Scenario scenario) {
     String location = "workload " + factory.name();
     try {
-      Workload workload = factory.constructor().apply(values(factory, scenario));
-      var unused =
-          workload.mainPhase(
-              scenario.clientNodes(),
-              scenario.load().concurrency()); // Throws if the settings do not fit.
-      return workload;
+      return instantiate(factory, scenario);
     } catch (IllegalArgumentException e) {
       throw new UserError(location, String.valueOf(e.getMessage()));
     } catch (LinkageError e) {
       throw new UserError(location, Plugins.explain(e));
     }
+  }
+
+  /** Creates the workload of {@code scenario}; empty if it rejects the options or the cluster. */
+  public Optional<Workload> createIfOptionsFit(Scenario scenario) {
+    try {
+      return Optional.of(instantiate(named(scenario.workload()), scenario));
+    } catch (IllegalArgumentException unused) {
+      return Optional.empty();
+    }
+  }
+
+  /** By their contract, workloads throw IllegalArgumentException if the settings do not fit. */
+  private static Workload instantiate(WorkloadFactory factory, Scenario scenario) {
+    Workload workload = factory.constructor().apply(values(factory, scenario));
+    var unused = workload.mainPhase(scenario.clientNodes(), scenario.load().concurrency());
+    return workload;
   }
 
   private static Option.Values values(WorkloadFactory factory, Scenario scenario) {

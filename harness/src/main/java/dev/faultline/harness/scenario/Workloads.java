@@ -83,6 +83,11 @@ public final class Workloads {
     return Stream.concat(Stream.of(WORKLOAD), options().stream());
   }
 
+  /** Returns the key of an option of a built-in workload. */
+  public static <T> ScenarioKey<T> keyOf(Option<T> option) {
+    return key(option, ALL);
+  }
+
   /** Returns the keys of all workload options. */
   public static List<ScenarioKey<?>> options() {
     return List.copyOf(OPTIONS.values());

@@ -9,14 +9,15 @@ import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.Variants;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
-import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.nemeses.plan.Trigger;
+import dev.faultline.workloads.Option;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -62,10 +62,10 @@ final class ShrinkSearch {
   private static final Duration MIN_FAULT_DURATION = Duration.ofMillis(50);
   private static final int MIN_NODES = 3;
   private static final List<Integer> CLIENT_COUNTS = List.of(1, 2, 3, 4, 6, 8, 12);
-  private static final List<Integer> RATES = List.of(5, 10, 20, 50, 100, 200);
-  private static final int SMALL_RATE = 50;
+  private static final List<Double> RATES = List.of(5.0, 10.0, 20.0, 50.0, 100.0, 200.0);
+  private static final double SMALL_RATE = 50;
   private static final int SMALL_CONCURRENCY = 6;
-  private static final ScenarioKey<?> KEYS_OPTION = Scenario.key("keys").orElseThrow();
+  private static final ScenarioKey<Integer> KEYS_OPTION = Workloads.keyOf(Option.KEYS);
   private static final List<Integer> KEY_COUNTS = List.of(1, 2);
 
   private final Reproducer reproducer;
@@ -204,7 +204,7 @@ final class ShrinkSearch {
   }
 
   private Candidate withDuration(Duration duration) {
-    return best.candidate().with(LoadSettings.DURATION, HumanDuration.format(duration));
+    return best.candidate().with(LoadSettings.DURATION, duration);
   }
 
   private static Duration rounded(Duration duration) {
@@ -250,9 +250,9 @@ final class ShrinkSearch {
   }
 
   /** Sets {@code key} to the smallest of {@code numbers} that still reproduces the finding. */
-  private void reduce(ScenarioKey<?> key, List<Integer> numbers)
+  private <N extends Number> void reduce(ScenarioKey<N> key, List<N> numbers)
       throws IOException, EnvironmentException {
-    for (int number : numbers) {
+    for (N number : numbers) {
       if (isReduction(key, number) && tryCandidate(reduced(best.candidate(), key, number))) {
         return;
       }
@@ -260,13 +260,12 @@ final class ShrinkSearch {
   }
 
   /** Returns whether {@code key} applies to the best run, and is greater than {@code number}. */
-  private boolean isReduction(ScenarioKey<?> key, int number) {
+  private <N extends Number> boolean isReduction(ScenarioKey<N> key, N number) {
     return best.scenario().unusedWarnings(List.of(key)).isEmpty()
-        && number
-            < Double.parseDouble(best.candidate().options().text(key).orElse(key.defaultText()));
+        && number.doubleValue() < best.candidate().options().value(key).doubleValue();
   }
 
-  private Candidate reduced(Candidate candidate, ScenarioKey<?> key, int number) {
+  private <N extends Number> Candidate reduced(Candidate candidate, ScenarioKey<N> key, N number) {
     if (!isReduction(key, number)) {
       return candidate;
     }
@@ -301,11 +300,8 @@ final class ShrinkSearch {
                 || best.scenario().simulatorFaults().enabled().contains(fault));
   }
 
-  private String allBut(List<SimulatorFault> faults) {
-    return backgroundFaults()
-        .filter(fault -> !faults.contains(fault))
-        .map(SimulatorFault::label)
-        .collect(Collectors.joining(","));
+  private List<SimulatorFault> allBut(List<SimulatorFault> faults) {
+    return backgroundFaults().filter(fault -> !faults.contains(fault)).toList();
   }
 
   private boolean tryCandidate(Candidate candidate) throws IOException, EnvironmentException {

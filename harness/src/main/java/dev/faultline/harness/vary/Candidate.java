@@ -25,10 +25,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The configuration of a run that may reproduce a finding.
@@ -41,13 +39,9 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
   private static final List<ScenarioKey<?>> OMITTED_KEYS =
       List.of(Scenario.NAME, FaultSettings.PLAN);
 
-  /**
-   * Returns a copy with {@code key} set to {@code value}, whose string form must be in scenario
-   * file syntax.
-   */
-  public Candidate with(ScenarioKey<?> key, Object value) {
-    return new Candidate(
-        options.overlaidWith(GivenOptions.ofOptions(Map.of(key, value.toString()))), plan);
+  /** Returns a copy with {@code key} set to {@code value}. */
+  public <T> Candidate with(ScenarioKey<T> key, T value) {
+    return new Candidate(options.withValue(key, value), plan);
   }
 
   public Candidate with(FaultPlan other) {
@@ -96,9 +90,7 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
         features.add(feature);
       }
     }
-    return smaller.with(
-        SimulatorFaultOptions.ALWAYS,
-        features.stream().map(SimulatorFeature::label).collect(Collectors.joining(",")));
+    return smaller.with(SimulatorFaultOptions.ALWAYS, List.copyOf(features));
   }
 
   /** Returns a copy without the faults that need more nodes than the cluster has. */
@@ -118,7 +110,7 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
 
   /** Returns a copy with another seed, and without the branches of the previous one. */
   public Candidate withSeed(Seed seed) {
-    return with(Scenario.SEED, seed).with(SimulatorFaultOptions.BRANCH, "");
+    return with(Scenario.SEED, seed).with(SimulatorFaultOptions.BRANCH, List.of());
   }
 
   /** Prepares a run whose directory, if it gets one, is created in {@code runsDirectory}. */

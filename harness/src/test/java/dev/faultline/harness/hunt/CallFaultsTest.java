@@ -46,7 +46,8 @@ class CallFaultsTest {
                     ClusterSettings.CLUSTER,
                     "simulated")));
     return LongStream.range(0, 60)
-        .mapToObj(seed -> generator.generate(new Seed(seed)).getOrDefault(FaultSettings.FAULTS, ""))
+        .mapToObj(seed ->
+            generator.generate(new Seed(seed)).texts().getOrDefault(FaultSettings.FAULTS, ""))
         .flatMap(drawn -> Stream.of(drawn.split(",")))
         .toList();
   }

@@ -11,6 +11,7 @@ import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
@@ -60,6 +61,7 @@ class CorpusTest {
     return LongStream.rangeClosed(from, to)
         .mapToObj(number -> corpus.chooseBranch(number, new Seed(number), Corpus.MAX_LAG_RUNS))
         .flatMap(Optional::stream)
+        .map(GivenOptions::texts)
         .toList();
   }
 
@@ -108,6 +110,7 @@ class CorpusTest {
       SequencedMap<ScenarioKey<?>, String> options =
           corpus
               .chooseBranch(number, seed, 1)
+              .map(GivenOptions::texts)
               .orElseGet(() -> new LinkedHashMap<>(Map.of(Scenario.SEED, seed.toString())));
       BestGuidance nearest = walk(options);
       if (nearest.value().left() >= 100) {
@@ -192,6 +195,6 @@ class CorpusTest {
     assertThat(followed(65, 70))
         .isNotEmpty()
         .allSatisfy(options ->
-            assertThat(options.get(SimulatorFaultOptions.BRANCH)).startsWith("2ms@0x1,6ms@0x"));
+            assertThat(options.get(SimulatorFaultOptions.BRANCH)).matches("2ms@0x0*1,6ms@0x.*"));
   }
 }

@@ -28,7 +28,7 @@ class ExclusionsTest {
   private static List<Map<ScenarioKey<?>, String>> runs(GivenOptions given, String... excluded) {
     ScenarioGenerator generator = ScenarioGenerator.of(given, List.of(excluded));
     return IntStream.range(0, 100)
-        .<Map<ScenarioKey<?>, String>>mapToObj(seed -> generator.generate(new Seed(seed)))
+        .<Map<ScenarioKey<?>, String>>mapToObj(seed -> generator.generate(new Seed(seed)).texts())
         .toList();
   }
 

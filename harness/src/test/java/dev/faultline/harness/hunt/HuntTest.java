@@ -156,7 +156,7 @@ class HuntTest {
     options.putAll(plain.generatedOptions());
     options.put(SimulatorFaultOptions.BRANCH, "5s@0x1");
     List<HuntedRun> branched = new ArrayList<>();
-    create(Map.of(), 1, false, branched::add).repeat(options);
+    create(Map.of(), 1, false, branched::add).repeat(GivenOptions.ofOptions(options));
     List<String> before = histories(List.of(plain)).getFirst().lines().toList();
     List<String> after = histories(branched).getFirst().lines().toList();
     int same = 0;
@@ -173,7 +173,7 @@ class HuntTest {
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(SHORT);
     options.putAll(made.generatedOptions());
     List<HuntedRun> repeated = new ArrayList<>();
-    create(Map.of(), 1, false, repeated::add).repeat(options);
+    create(Map.of(), 1, false, repeated::add).repeat(GivenOptions.ofOptions(options));
     assertThat(repeated).extracting(HuntedRun::number).containsExactly(0L);
     assertThat(histories(repeated)).isEqualTo(histories(List.of(made)));
   }

@@ -56,11 +56,22 @@ class ScenarioGeneratorTest {
     GivenOptions given = GivenOptions.ofOptions(options);
     ScenarioGenerator generator = ScenarioGenerator.of(given);
     for (int i = 0; i < DRAWS; i++) {
-      Map<ScenarioKey<?>, String> drawn = generator.generate(new Seed(i));
+      Map<ScenarioKey<?>, String> drawn = generator.generate(new Seed(i)).texts();
       assertThat(drawn).doesNotContainKeys(options.keySet().toArray(ScenarioKey<?>[]::new));
       Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawn)));
       assertThat(scenario.unusedWarnings(drawn.keySet())).isEmpty();
       RunSetup.of(scenario).close(); // Else refused.
+    }
+  }
+
+  /** A hunt executes the typed values, whereas its reproduce command has their text. */
+  @Test
+  void typedOptionsAndTheirTextGiveTheSameScenario() {
+    ScenarioGenerator generator = ScenarioGenerator.of(GivenOptions.NONE);
+    for (int i = 0; i < DRAWS; i++) {
+      GivenOptions typed = generator.generate(new Seed(i));
+      assertThat(Scenario.resolve(typed))
+          .isEqualTo(Scenario.resolve(GivenOptions.ofOptions(typed.texts())));
     }
   }
 
@@ -69,7 +80,10 @@ class ScenarioGeneratorTest {
     ScenarioGenerator generator = ScenarioGenerator.of(GivenOptions.NONE);
     Set<String> values = new HashSet<>();
     for (int i = 0; i < DRAWS; i++) {
-      generator.generate(new Seed(i)).forEach((key, value) -> values.add(key + " " + value));
+      generator
+          .generate(new Seed(i))
+          .texts()
+          .forEach((key, value) -> values.add(key + " " + value));
     }
     assertThat(values)
         .contains("keys 1", "keys 12", "readers 0", "readers 90", "heartbeat 20ms")
@@ -136,7 +150,7 @@ class ScenarioGeneratorTest {
     for (int i = 0; i < DRAWS; i++) {
       scenarios.add(
           Scenario.resolve(
-              given.overlaidWith(GivenOptions.ofOptions(generator.generate(new Seed(i))))));
+              given.overlaidWith(GivenOptions.ofOptions(generator.generate(new Seed(i)).texts()))));
     }
     return scenarios;
   }
@@ -167,7 +181,7 @@ class ScenarioGeneratorTest {
     ScenarioGenerator generator = ScenarioGenerator.of(GivenOptions.ofOptions(fixed));
     int runs = 0;
     for (int i = 0; i < DRAWS; i++) {
-      if (generator.generate(new Seed(i)).getOrDefault(key, "").contains(word)) {
+      if (generator.generate(new Seed(i)).texts().getOrDefault(key, "").contains(word)) {
         runs++;
       }
     }
@@ -184,7 +198,7 @@ class ScenarioGeneratorTest {
     ScenarioGenerator generator = ScenarioGenerator.of(given);
     Map<String, Integer> runs = new HashMap<>();
     for (int i = 0; i < 2 * DRAWS; i++) {
-      Map<ScenarioKey<?>, String> drawn = generator.generate(new Seed(i));
+      Map<ScenarioKey<?>, String> drawn = generator.generate(new Seed(i)).texts();
       if (i < DRAWS / 2) {
         RunSetup.of(Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawn)))).close();
       }
@@ -220,7 +234,7 @@ class ScenarioGeneratorTest {
     ScenarioGenerator generator = ScenarioGenerator.of(GivenOptions.NONE);
     StringBuilder runs = new StringBuilder();
     for (int i = 0; i < 1_000; i++) {
-      runs.append(generator.generate(new Seed(i)));
+      runs.append(generator.generate(new Seed(i)).texts());
     }
     assertThat(runs.toString().hashCode()).isEqualTo(1068729800);
   }
@@ -230,7 +244,7 @@ class ScenarioGeneratorTest {
   void lockHoldersNeverStall() throws Exception {
     ScenarioGenerator generator =
         ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(option("workload"), "lock")));
-    assertThat(generator.generate(new Seed(1))).containsEntry(option("sleepers"), "0");
+    assertThat(generator.generate(new Seed(1)).texts()).containsEntry(option("sleepers"), "0");
   }
 
   @Test
@@ -238,7 +252,8 @@ class ScenarioGeneratorTest {
     ScenarioGenerator generator =
         ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(option("readers"), "10")));
     for (int i = 0; i < DRAWS; i++) {
-      assertThat(generator.generate(new Seed(i)).getOrDefault(option("workload"), "register"))
+      assertThat(
+              generator.generate(new Seed(i)).texts().getOrDefault(option("workload"), "register"))
           .isEqualTo("register");
     }
   }
@@ -250,10 +265,11 @@ class ScenarioGeneratorTest {
   @Test
   void givingOneOptionDoesNotChangeTheOthers() throws Exception {
     Map<ScenarioKey<?>, String> free =
-        ScenarioGenerator.of(GivenOptions.NONE).generate(new Seed(1));
+        ScenarioGenerator.of(GivenOptions.NONE).generate(new Seed(1)).texts();
     Map<ScenarioKey<?>, String> bound =
         ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(LoadSettings.RATE, "7")))
-            .generate(new Seed(1));
+            .generate(new Seed(1))
+            .texts();
     free.remove(LoadSettings.RATE);
     assertThat(bound).isEqualTo(free).containsKey(ClusterSettings.NODES);
   }

@@ -90,6 +90,7 @@ class SiteSearchTest {
     return LongStream.range(100, 600)
         .mapToObj(number -> search.targetedOptions(number, new Seed(number), at))
         .flatMap(Optional::stream)
+        .map(GivenOptions::texts)
         .toList();
   }
 
@@ -113,7 +114,7 @@ class SiteSearchTest {
     assertThat(atDefrag).hasSizeGreaterThan(runs.size() * 9 / 10).hasSizeLessThan(runs.size());
     assertThat(atDefrag)
         .allSatisfy(run -> {
-          assertThat(run).containsEntry(LoadSettings.RATE, "100").containsEntry(Scenario.SEED, "1");
+          assertThat(run).containsEntry(LoadSettings.RATE, "100").containsEntry(Scenario.SEED, new Seed(1).toString());
           assertThat(failpoints(run).getFirst().failpoint().call()).isBetween(1, 2);
           assertThat(failpoints(run).getFirst().failpoint().isOptional()).isTrue();
         });

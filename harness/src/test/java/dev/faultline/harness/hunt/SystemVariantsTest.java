@@ -42,7 +42,7 @@ class SystemVariantsTest {
   private static List<Map<ScenarioKey<?>, String>> runs(GivenOptions given) {
     ScenarioGenerator generator = ScenarioGenerator.of(given);
     return IntStream.range(0, 60)
-        .<Map<ScenarioKey<?>, String>>mapToObj(seed -> generator.generate(new Seed(seed)))
+        .<Map<ScenarioKey<?>, String>>mapToObj(seed -> generator.generate(new Seed(seed)).texts())
         .toList();
   }
 

@@ -34,7 +34,7 @@ class LateFaultsTest {
 
   private static Candidate candidate() throws Exception {
     return new Candidate(GivenOptions.read(SCENARIO), new PlanJson().read(PLAN, "plan"))
-        .with(LoadSettings.DURATION, "10s");
+        .with(LoadSettings.DURATION, Duration.ofSeconds(10));
   }
 
   @Test

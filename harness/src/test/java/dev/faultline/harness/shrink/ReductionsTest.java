@@ -2,17 +2,22 @@ package dev.faultline.harness.shrink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.ExperimentRunner;
+import dev.faultline.workloads.Option;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -55,12 +60,12 @@ class ReductionsTest {
     // The story only supplies a stale read after a fault. These runs are shorter.
     Candidate original =
         new Candidate(GivenOptions.NONE, found.plan())
-            .with(Scenario.key("nodes").orElseThrow(), 3)
-            .with(ClusterSettings.CLUSTER, "simulated")
-            .with(ClusterSettings.DEVIATION, "leader-local-read")
-            .with(Scenario.key("keys").orElseThrow(), 1)
-            .with(LoadSettings.DURATION, "1s")
-            .with(Scenario.SEED, 1);
+            .with(ClusterSettings.NODES, 3)
+            .with(ClusterSettings.CLUSTER, ClusterKind.SIMULATED)
+            .with(ClusterSettings.DEVIATION, Optional.of("leader-local-read"))
+            .with(Workloads.keyOf(Option.KEYS), 1)
+            .with(LoadSettings.DURATION, Duration.ofSeconds(1))
+            .with(Scenario.SEED, new Seed(1));
     var reproducer =
         new Reproducer(
             new FindingMatcher(run.history(), run.results()),
@@ -70,7 +75,7 @@ class ReductionsTest {
     assertThat(reproducer.hasOtherCause(original)).isFalse();
     assertThat(
             reproducer.hasOtherCause(
-                original.with(ClusterSettings.DEVIATION, "follower-local-read")))
+                original.with(ClusterSettings.DEVIATION, Optional.of("follower-local-read"))))
         .isTrue();
   }
 }

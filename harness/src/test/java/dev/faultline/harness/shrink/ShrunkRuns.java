@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -80,7 +81,7 @@ final class ShrunkRuns {
     try (RunSetup drawn = RunSetup.of(Scenario.resolve(all))) {
       candidate =
           new Candidate(read(drawn.request().scenario().toYaml()), drawn.request().plan())
-              .with(FaultSettings.PLAN, "");
+              .with(FaultSettings.PLAN, Optional.empty());
     }
     FindingMatcher matcher = new FindingMatcher(run.run().history(), run.run().results());
     var reproducer =
@@ -111,7 +112,7 @@ final class ShrunkRuns {
 
   /** Makes the run again, with somebody who watches its nodes. */
   static SimulatedRun again(Candidate candidate, NodeWatch watch) throws Exception {
-    Scenario scenario = candidate.with(FaultSettings.FAULTS, "none").scenario();
+    Scenario scenario = candidate.with(FaultSettings.FAULTS, List.of()).scenario();
     try (RunSetup preparation = RunSetup.of(scenario)) {
       return SimulatedRun.of(preparation.request().with(candidate.plan()).with(watch));
     }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,7 +78,7 @@ class StoriesTest {
     Files.createDirectories(directory);
     Files.writeString(
         directory.resolve("scenario.yaml"),
-        candidate.with(FaultSettings.PLAN, "").scenario().toYaml());
+        candidate.with(FaultSettings.PLAN, Optional.empty()).scenario().toYaml());
     Files.writeString(directory.resolve("plan.json"), new PlanJson().write(candidate.plan()));
   }
 

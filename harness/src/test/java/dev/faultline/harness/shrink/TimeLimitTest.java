@@ -2,6 +2,8 @@ package dev.faultline.harness.shrink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
@@ -22,9 +24,9 @@ class TimeLimitTest {
   void theRunInProgressIsAbandonedAtTheLimit() throws Exception {
     Candidate endless =
         new Candidate(GivenOptions.NONE, FaultPlan.EMPTY)
-            .with(ClusterSettings.CLUSTER, "simulated")
-            .with(Scenario.SEED, 1)
-            .with(LoadSettings.DURATION, "60m");
+            .with(ClusterSettings.CLUSTER, ClusterKind.SIMULATED)
+            .with(Scenario.SEED, new Seed(1))
+            .with(LoadSettings.DURATION, Duration.ofMinutes(60));
     TimeLimit limit = new TimeLimit(Duration.ofMillis(300));
     var experiment =
         new Experiment<Variation>() {

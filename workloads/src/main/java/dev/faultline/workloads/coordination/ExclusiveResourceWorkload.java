@@ -29,7 +29,7 @@ public final class ExclusiveResourceWorkload {
 
   private static final String INAPPLICABLE_REASON = "the workload has no locks";
 
-  private static final Option<Boolean> USE_LOCK_SERVICE =
+  public static final Option<Boolean> USE_LOCK_SERVICE =
       new Option<>(
           "locking",
           "WAY",
@@ -48,7 +48,7 @@ public final class ExclusiveResourceWorkload {
           1,
           3_600);
 
-  private static final Option<Integer> STALL_PERCENT =
+  public static final Option<Integer> STALL_PERCENT =
       Option.number(
           "sleepers",
           "20",

@@ -70,7 +70,7 @@ public record RegisterWorkload(
           Values::fromLabel,
           Values::label);
 
-  private static final Option<Integer> READERS =
+  public static final Option<Integer> READERS =
       Option.number(
           "readers",
           "50",

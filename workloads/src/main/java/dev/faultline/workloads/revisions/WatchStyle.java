@@ -4,7 +4,7 @@ import dev.faultline.workloads.Option;
 import java.util.Set;
 
 /** A behavior of watchers that keep their streams open. Without any, watches are brief. */
-enum WatchStyle {
+public enum WatchStyle {
   /** A watch stays open for the whole run, and resumes where it was if its stream breaks. */
   LONG_LIVED,
   /** The client sometimes stops reading, until the server's buffers are full. */
@@ -16,7 +16,7 @@ enum WatchStyle {
   /** Watches start at revisions that do not exist yet. */
   FUTURE;
 
-  static final Option<Set<WatchStyle>> OPTION =
+  public static final Option<Set<WatchStyle>> OPTION =
       Option.subset(
           "watch-styles",
           WatchStyle.class,

@@ -4,7 +4,7 @@ import dev.faultline.workloads.Option;
 import java.util.Set;
 
 /** A deviation from the standard writes of the {@code watch} workload. */
-enum WatchTraffic {
+public enum WatchTraffic {
   /** Half of the writes delete a key. */
   DELETES,
   /** Each key is created once, deleted once, and never used again. */
@@ -16,7 +16,7 @@ enum WatchTraffic {
   /** The whole history is kept, so that a watch can be arbitrarily far behind. */
   NO_COMPACTION;
 
-  static final Option<Set<WatchTraffic>> OPTION =
+  public static final Option<Set<WatchTraffic>> OPTION =
       Option.subset(
           "watch-traffic",
           WatchTraffic.class,

@@ -24,6 +24,8 @@ import java.util.random.RandomGenerator;
  * documentation.
  */
 public final class WatchWorkload {
+  /** Whether watchers request progress notifications. */
+  public static final Option<Boolean> PROGRESS_REQUESTS = WatchWorkloadTemplate.PROGRESS_REQUESTS;
 
   private static final String PREFIX = "w";
 

@@ -286,12 +286,7 @@ record LoadedSystem(
     if (run.scenario().cluster().kind() == ClusterKind.EXISTING) {
       ExistingCluster.validate(run.system());
     }
-    Set<Class<? extends Operation>> supported;
-    try (ClientFactory clients = clients(run.system(), run.scenario())) {
-      supported = clients.supports(); // No client is opened, since no node is running yet.
-    } catch (RuntimeException unused) { // For example, a system that only a test accesses.
-      return; // The error is reported when the clients are opened.
-    }
+    Set<Class<? extends Operation>> supported = supportedOperations(run.system(), run.scenario());
     List<Class<? extends Operation>> missing = unsupportedOperations(run.workload(), supported);
     if (!missing.isEmpty()) {
       throw new UserError(
@@ -306,6 +301,20 @@ record LoadedSystem(
                       ? "; disable compare-and-set with --cas 0"
                       : "",
                   supportedWorkloads(supported)));
+    }
+  }
+
+  /** Returns whether the system's clients have all operations that {@code workload} needs. */
+  boolean supportsOperations(Workload workload, Scenario scenario) {
+    return unsupportedOperations(workload, supportedOperations(system, scenario)).isEmpty();
+  }
+
+  private static Set<Class<? extends Operation>> supportedOperations(
+      SystemUnderTest system, Scenario scenario) {
+    try (ClientFactory clients = clients(system, scenario)) {
+      return clients.supports(); // No client is opened, since no node is running yet.
+    } catch (RuntimeException unused) { // For example, a system that only a test accesses.
+      return Set.of(Operation.class); // The error is reported when the clients are opened.
     }
   }
 

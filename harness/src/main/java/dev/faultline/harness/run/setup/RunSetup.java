@@ -229,6 +229,34 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     system.close();
   }
 
+  /**
+   * Returns whether the built-in workload of {@code scenario} suits its clients, load and faults.
+   */
+  public static boolean supportsWorkload(Scenario scenario) {
+    try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
+      return scenario.load().commands().isEmpty()
+          && loaded
+              .workloads()
+              .createIfOptionsFit(scenario)
+              .filter(
+                  workload -> workload.functions().containsAll(scenario.load().skippedOperations()))
+              .filter(workload -> loaded.supportsOperations(workload, scenario))
+              .filter(workload -> !workload.trustsClocks() || !changesClockRates(scenario, loaded))
+              .isPresent();
+    }
+  }
+
+  private static boolean changesClockRates(Scenario scenario, LoadedSystem loaded) {
+    if (loaded.plan().isEmpty() && !isRequested(StandardFault.CLOCK, scenario)) {
+      return false;
+    }
+    FaultSetup cluster = FaultSetup.of(scenario, loaded.system(), loaded, false);
+    return cluster
+        .plan(cluster.linkBackend(), new ArrayList<>())
+        .requiredCapabilities(scenario.cluster().nodes())
+        .contains(Capability.CLOCK_RATE);
+  }
+
   /** Returns the faults that the cluster of {@code scenario} supports. */
   public static SupportedFaults supportedFaults(Scenario scenario) {
     try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
