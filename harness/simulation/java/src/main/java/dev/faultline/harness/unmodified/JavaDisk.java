@@ -69,7 +69,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     long length;
 
     OpenFile(FileDescriptor descriptor, CrashModel model) throws IOException {
-      int fd = Jdk.number(descriptor);
+      int fd = Jdk.fd(descriptor);
       this.descriptor = descriptor;
       this.link = link(fd);
       this.name = Files.readSymbolicLink(link);
@@ -127,7 +127,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
    * Returns the file behind {@code descriptor}, or null unless it is a regular file on this disk.
    */
   private @Nullable OpenFile dataFile(FileDescriptor descriptor) throws IOException {
-    int fd = Jdk.number(descriptor);
+    int fd = Jdk.fd(descriptor);
     if (fd < 0) { // The file is closed, which the JDK is about to report.
       return null;
     }
@@ -320,14 +320,14 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   /** Undoes the end of the write that has just completed; see {@link CrashModel#interruptWrite}. */
   void interruptWrite(FileDescriptor descriptor) throws IOException {
-    updateModel(() -> interruptWrite(link(Jdk.number(descriptor))));
+    updateModel(() -> interruptWrite(link(Jdk.fd(descriptor))));
   }
 
   // Syncs.
 
   /** Drops the changes that an fsync would have made durable, as Linux does if it fails. */
   void failSync(FileDescriptor descriptor) throws IOException {
-    updateModel(() -> model().fail(syncOfFile(link(Jdk.number(descriptor)))));
+    updateModel(() -> model().fail(syncOfFile(link(Jdk.fd(descriptor)))));
   }
 
   /** Returns the first file of this disk that is mapped in a range of memory, or null. */
@@ -344,7 +344,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   @Override
   public void sync(FileDescriptor descriptor) throws IOException {
-    Path link = link(Jdk.number(descriptor));
+    Path link = link(Jdk.fd(descriptor));
     boolean isDataFile = tracksWrites() && dataFile(descriptor) != null;
     awaitSync(callModel(() -> syncOfFile(link)), isDataFile);
   }

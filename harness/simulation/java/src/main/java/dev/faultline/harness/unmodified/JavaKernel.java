@@ -84,7 +84,7 @@ final class JavaKernel implements Kernel {
   }
 
   private Descriptor get(FileDescriptor file) throws SocketException {
-    return files.get(Jdk.number(file));
+    return files.get(Jdk.fd(file));
   }
 
   private NetworkSocket socket(FileDescriptor file) throws SocketException {
@@ -191,7 +191,7 @@ final class JavaKernel implements Kernel {
     }
     StreamSocket next = listener.accept();
     if (next != null) {
-      Jdk.setNumber(accepted, files.open(next));
+      Jdk.setFd(accepted, files.open(next));
     }
     return next;
   }
@@ -286,7 +286,7 @@ final class JavaKernel implements Kernel {
   // Unix domain sockets. Internally, each path maps to a port in a separate table.
 
   @Override
-  public int localSocket() {
+  public int unixSocket() {
     return files.open(StreamSocket.createUnix(network, currentProcess()));
   }
 
@@ -378,8 +378,8 @@ final class JavaKernel implements Kernel {
     long sum = 0;
     for (int i = 0; i < count; i++) {
       long entry = iovecs + 2L * IOVEC_FIELD_BYTES * i;
-      int length = Math.toIntExact(Jdk.word(entry + IOVEC_FIELD_BYTES));
-      int transferred = length == 0 ? 0 : transfer.apply(Jdk.word(entry), length);
+      int length = Math.toIntExact(Jdk.getLong(entry + IOVEC_FIELD_BYTES));
+      int transferred = length == 0 ? 0 : transfer.apply(Jdk.getLong(entry), length);
       if (transferred < 0) {
         return sum == 0 ? transferred : sum;
       }
@@ -392,13 +392,13 @@ final class JavaKernel implements Kernel {
   }
 
   @Override
-  public long scatter(FileDescriptor file, long address, int count) throws IOException {
+  public long readv(FileDescriptor file, long address, int count) throws IOException {
     Descriptor descriptor = get(file);
     return transfer(address, count, (from, length) -> read(descriptor, from, length));
   }
 
   @Override
-  public long gather(FileDescriptor file, long address, int count) throws IOException {
+  public long writev(FileDescriptor file, long address, int count) throws IOException {
     Descriptor descriptor = get(file);
     return transfer(address, count, (from, length) -> write(descriptor, from, length));
   }
@@ -484,14 +484,15 @@ final class JavaKernel implements Kernel {
   }
 
   @Override
-  public int join(boolean joins, FileDescriptor file, int group, int networkInterface, int source)
+  public int joinOrDrop(
+      boolean joins, FileDescriptor file, int group, int networkInterface, int source)
       throws IOException {
     check(udpSocket(file).setMembership(joins, host(group), source == 0 ? null : host(source)));
     return 0;
   }
 
   @Override
-  public int join(
+  public int joinOrDrop(
       boolean joins,
       FileDescriptor file,
       byte[] group,
@@ -558,12 +559,12 @@ final class JavaKernel implements Kernel {
   }
 
   @Override
-  public int counter() {
+  public int eventfd() {
     return files.open(new EventFd(currentProcess(), 0, /* isSemaphore= */ false));
   }
 
   @Override
-  public int count(int file) throws IOException {
+  public int signalEventfd(int file) throws IOException {
     ((EventFd) files.get(file)).increment();
     return IOVEC_FIELD_BYTES;
   }
@@ -576,12 +577,12 @@ final class JavaKernel implements Kernel {
   }
 
   @Override
-  public int selector() {
+  public int epollCreate() {
     return files.open(new JavaSelector(currentProcess()));
   }
 
   @Override
-  public int watch(int selector, int operation, int file, int events) {
+  public int epollCtl(int selector, int operation, int file, int events) {
     Descriptor descriptor = files.find(file);
     return descriptor != null && files.find(selector) instanceof JavaSelector epoll
         ? -epoll.control(operation, file, descriptor, events, file)
@@ -589,7 +590,7 @@ final class JavaKernel implements Kernel {
   }
 
   @Override
-  public int select(int selector, long address, int maxEvents, int timeoutMillis)
+  public int epollWait(int selector, long address, int maxEvents, int timeoutMillis)
       throws IOException {
     JavaSelector epoll = (JavaSelector) files.get(selector);
     return JavaWaits.await(epoll, POLLIN, timeoutMillis) == 0

@@ -154,7 +154,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
     ModuleLayer.boot()
         .findModule(names[0])
         .filter(module -> names.length == 2 && module.getPackages().contains(names[1]))
-        .ifPresent(module -> Jdk.open(module, names[1]));
+        .ifPresent(module -> Jdk.openPackage(module, names[1]));
   }
 
   @Override
@@ -218,7 +218,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
    * creates the server lazily.
    */
   @Override
-  public MBeanServer beans() {
+  public MBeanServer mbeanServer() {
     MBeanServer current = beans;
     if (current == null) {
       current = MBeanServerFactory.newMBeanServer();

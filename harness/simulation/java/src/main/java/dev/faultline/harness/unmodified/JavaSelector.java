@@ -29,9 +29,9 @@ final class JavaSelector extends Epoll {
     return collectEvents(
         maxEvents,
         (unused, data, ready) -> {
-          long event = Jdk.event(address, count[0]++);
+          long event = Jdk.epollEventAddress(address, count[0]++);
           put(event, ready);
-          put(event + Jdk.fileOfEvent(), (int) data);
+          put(event + Jdk.epollDataOffset(), (int) data);
         });
   }
 

@@ -173,7 +173,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
   private void beginCall(SiteCall call, FileDescriptor descriptor) throws IOException {
     if (sites.isCounting() && descriptor.valid()) {
       int steps = suspendPreemption();
-      Path file = Files.readSymbolicLink(JavaDisk.link(Jdk.number(descriptor)));
+      Path file = Files.readSymbolicLink(JavaDisk.link(Jdk.fd(descriptor)));
       Statics.stepsLeft = steps;
       beginCall(call, file, "");
     }

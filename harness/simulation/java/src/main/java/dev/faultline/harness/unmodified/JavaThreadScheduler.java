@@ -633,12 +633,12 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
   }
 
   @Override
-  public Executor schedulerOfNew() {
+  public Executor schedulerForNewThread() {
     return new SimulatedThread(process(), null);
   }
 
   @Override
-  public void starting(Thread virtual) {
+  public void onVirtualThreadStart(Thread virtual) {
     if (Jdk.scheduler(virtual) instanceof SimulatedThread simulated && simulated.virtual == null) {
       simulated.virtual = virtual;
       alive.add(simulated);
@@ -674,7 +674,7 @@ final class JavaThreadScheduler implements Hooks.SimulationRuntime {
   }
 
   @Override
-  public long number() {
+  public long threadSequenceNumber() {
     return running().number;
   }
 

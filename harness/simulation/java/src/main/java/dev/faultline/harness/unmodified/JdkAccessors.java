@@ -30,19 +30,19 @@ final class JdkAccessors {
           carrier java.lang.Thread.currentCarrierThread()
           park jdk.internal.misc.Unsafe.park(boolean,long)
           unpark jdk.internal.misc.Unsafe.unpark(Object)
-          word jdk.internal.misc.Unsafe.getLong(long)
-          setWord jdk.internal.misc.Unsafe.putLong(long,long)
+          getLong jdk.internal.misc.Unsafe.getLong(long)
+          putLong jdk.internal.misc.Unsafe.putLong(long,long)
           header jdk.internal.misc.Unsafe.getLong(Object,long)
           loadingLock java.lang.ClassLoader.getClassLoadingLock(String)
           locks java.lang.ClassLoader.parallelLockMap
           setLocks java.lang.ClassLoader.parallelLockMap
-          memory java.lang.Thread.eetop
+          nativeThreadAddress java.lang.Thread.eetop
           defineHidden java.lang.ClassLoader.defineClass0(ClassLoader,Class,String,byte[],int,int,ProtectionDomain,boolean,int,Object)
           setName java.lang.Class.name
           hashes java.lang.Class.faultlineHashes
           setHashes java.lang.Class.faultlineHashes
           tryReserveMemory java.nio.Bits.tryReserveMemory(long,long)
-          virtual java.lang.VirtualThread.<init>(Executor,String,int,Runnable)
+          newVirtualThread java.lang.VirtualThread.<init>(Executor,String,int,Runnable)
           scheduler java.lang.VirtualThread.scheduler
           dropScheduler java.lang.VirtualThread.scheduler
           state java.lang.VirtualThread.state
@@ -58,26 +58,26 @@ final class JdkAccessors {
           dropStack java.lang.VirtualThread.cont
           dropTimeout java.lang.VirtualThread.timeoutTask
           backing java.lang.Thread.faultlineBacking
-          back java.lang.Thread.faultlineBacking
+          setBacking java.lang.Thread.faultlineBacking
           dropLocals java.lang.Thread.threadLocals
-          dropInherited java.lang.Thread.inheritableThreadLocals
+          dropInheritableLocals java.lang.Thread.inheritableThreadLocals
           setSeed java.lang.Thread.threadLocalRandomSeed
           setProbe java.lang.Thread.threadLocalRandomProbe
           owner java.util.concurrent.locks.AbstractOwnableSynchronizer.exclusiveOwnerThread
           fieldType java.lang.invoke.MemberName.getFieldType()
-          open java.lang.Module.implAddOpensToAllUnnamed(String)
-          asserts java.lang.ClassLoader.desiredAssertionStatus(String)
+          openPackage java.lang.Module.implAddOpensToAllUnnamed(String)
+          desiredAssertionStatus java.lang.ClassLoader.desiredAssertionStatus(String)
           # Java 21, for which this is compiled, has these only as a preview.
           insertCoordinates java.lang.invoke.MethodHandles.insertCoordinates(VarHandle,int,Object[])
           collectCoordinates java.lang.invoke.MethodHandles.collectCoordinates(VarHandle,int,MethodHandle)
           filterValue java.lang.invoke.MethodHandles.filterValue(VarHandle,MethodHandle,MethodHandle)
-          number java.io.FileDescriptor.fd
-          setNumber java.io.FileDescriptor.fd
+          fd java.io.FileDescriptor.fd
+          setFd java.io.FileDescriptor.fd
           copy jdk.internal.misc.Unsafe.copyMemory(Object,long,Object,long,long)
           arrayBase jdk.internal.misc.Unsafe.arrayBaseOffset(Class)
           connectionReset sun.net.ConnectionResetException.<init>()
-          event sun.nio.ch.EPoll.getEvent(long,int)
-          fileOfEvent sun.nio.ch.EPoll.dataOffset()
+          epollEventAddress sun.nio.ch.EPoll.getEvent(long,int)
+          epollDataOffset sun.nio.ch.EPoll.dataOffset()
           freeEvents sun.nio.ch.EPoll.freePollArray(long)
           appends java.io.FileDescriptor.append
           seek sun.nio.ch.UnixFileDispatcherImpl.seek0(FileDescriptor,long)

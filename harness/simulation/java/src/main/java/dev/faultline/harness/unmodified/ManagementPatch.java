@@ -171,12 +171,12 @@ final class ManagementPatch extends ClassVisitor {
           emitStatisticHook();
           super.visitInsn(Opcodes.L2I);
         }
-        case Opcodes.DRETURN -> Rewriter.emitHookCall(mv, "loadOfMachine");
+        case Opcodes.DRETURN -> Rewriter.emitHookCall(mv, "cpuLoad");
         case Opcodes.ARETURN -> {
           if (isRuntimeBean && method.equals("getName")) {
-            Rewriter.emitHookCall(mv, "nameOfJvm");
+            Rewriter.emitHookCall(mv, "jvmName");
           } else if (isRuntimeBean && method.equals("getInputArguments")) {
-            Rewriter.emitHookCall(mv, "argumentsOfJvm");
+            Rewriter.emitHookCall(mv, "jvmArguments");
           }
         }
         default -> {}
@@ -186,7 +186,7 @@ final class ManagementPatch extends ClassVisitor {
 
     private void emitStatisticHook() {
       super.visitLdcInsn(method);
-      Rewriter.emitHookCall(mv, "figureOfJvm");
+      Rewriter.emitHookCall(mv, "jvmStatistic");
     }
   }
 }

@@ -32,49 +32,49 @@ final class MethodEntryHooks {
           IF_BACKED java.lang.Thread.threadState() threadState 0
           NOTIFIES java.lang.Thread.setContextClassLoader(ClassLoader) setContextClassLoader 0 1
           ON_LOOP java.lang.Thread$ThreadIdentifiers.next() threadId
-          CHANGES java.util.concurrent.locks.LockSupport.unpark(Thread) backingOrSelf 0
-          CHANGES java.lang.VirtualThread.<init>(Executor,String,int,Runnable) schedulerOfNew 1
-          NOTIFIES java.lang.VirtualThread.start(ThreadContainer) starting 0
-          ANSWERS java.lang.VirtualThread.schedule(Runnable,long,TimeUnit) schedule 0 1 2 4
+          REPLACES_ARGUMENT java.util.concurrent.locks.LockSupport.unpark(Thread) backingOrSelf 0
+          REPLACES_ARGUMENT java.lang.VirtualThread.<init>(Executor,String,int,Runnable) schedulerForNewThread 1
+          NOTIFIES java.lang.VirtualThread.start(ThreadContainer) onVirtualThreadStart 0
+          RETURNS_IF_NON_NULL java.lang.VirtualThread.schedule(Runnable,long,TimeUnit) schedule 0 1 2 4
           REPLACES java.lang.VirtualThread.unblockVirtualThreads() unblockVirtualThreads
           REPLACES java.lang.VirtualThread.parkOnCarrierThread(boolean,long) parkOnCarrierThread 0 1 2
-          ANSWERS java.lang.Thread.getThreadGroup() groupOfBacked 0
+          RETURNS_IF_NON_NULL java.lang.Thread.getThreadGroup() groupOfBacked 0
           SIMULATED java.lang.Thread.getAllThreads() getThreads
           SIMULATED java.lang.Thread.getAllStackTraces() allStackTraces
-          CHANGES java.util.concurrent.TimeUnit.timedWait(Object,long) monitor 1
+          REPLACES_ARGUMENT java.util.concurrent.TimeUnit.timedWait(Object,long) monitor 1
           # What a JVM has once.
           REPLACES java.lang.Thread.setDefaultUncaughtExceptionHandler(Thread$UncaughtExceptionHandler) setUncaughtHandler 0
-          ANSWERS java.lang.Thread.getDefaultUncaughtExceptionHandler() uncaughtHandler
+          RETURNS_IF_NON_NULL java.lang.Thread.getDefaultUncaughtExceptionHandler() uncaughtHandler
           REPLACES java.net.URL.setURLStreamHandlerFactory(URLStreamHandlerFactory) setUrlFactory 0
-          ANSWERS java.net.URL.getURLStreamHandler(String) urlHandler 0
+          RETURNS_IF_NON_NULL java.net.URL.getURLStreamHandler(String) urlHandler 0
           # Classes that are loaded.
-          NOTIFIES java.lang.ClassLoader.loadClass(String,boolean) beforeClass 0 1
-          THEN java.lang.ClassLoader.<init>(Void,String,ClassLoader) loaderMade 0
-          ANSWERS java.lang.ClassLoader.getClassLoadingLock(String) lockOfLoader 0
-          ANSWERS java.lang.ClassLoader.defineClass(String,byte[],int,int,ProtectionDomain) defined 0 2 3 4
-          ANSWERS java.lang.invoke.MethodHandles$Lookup.defineClass(byte[]) definedViaLookup 1 0
-          CHANGES java.lang.invoke.MethodHandles$Lookup.defineClass(byte[]) defineViaLookup 1 0
-          CHANGES_PART java.lang.ClassLoader.defineClass(String,byte[],int,int,ProtectionDomain) define 0 1 2 3 4
-          ANSWERS java.lang.Class.getEnumConstantsShared() enumConstants 0
-          ANSWERS java.lang.Class.enumConstantDirectory() enumDirectory 0
+          NOTIFIES java.lang.ClassLoader.loadClass(String,boolean) beforeLoadClass 0 1
+          ON_RETURN java.lang.ClassLoader.<init>(Void,String,ClassLoader) onLoaderCreated 0
+          RETURNS_IF_NON_NULL java.lang.ClassLoader.getClassLoadingLock(String) lockOfLoader 0
+          RETURNS_IF_NON_NULL java.lang.ClassLoader.defineClass(String,byte[],int,int,ProtectionDomain) findDefined 0 2 3 4
+          RETURNS_IF_NON_NULL java.lang.invoke.MethodHandles$Lookup.defineClass(byte[]) findDefinedViaLookup 1 0
+          REPLACES_ARGUMENT java.lang.invoke.MethodHandles$Lookup.defineClass(byte[]) defineViaLookup 1 0
+          REPLACES_ARRAY_RANGE java.lang.ClassLoader.defineClass(String,byte[],int,int,ProtectionDomain) define 0 1 2 3 4
+          RETURNS_IF_NON_NULL java.lang.Class.getEnumConstantsShared() enumConstants 0
+          RETURNS_IF_NON_NULL java.lang.Class.enumConstantDirectory() enumDirectory 0
           # Static fields: reflection has its handles from here too.
-          ANSWERS java.lang.invoke.MethodHandles$Lookup.getDirectFieldCommon(byte,Class,MemberName) staticHandle 1 3
-          ANSWERS java.lang.invoke.VarHandles.makeFieldHandle(MemberName,Class,boolean) staticVariable 0
+          RETURNS_IF_NON_NULL java.lang.invoke.MethodHandles$Lookup.getDirectFieldCommon(byte,Class,MemberName) staticHandle 1 3
+          RETURNS_IF_NON_NULL java.lang.invoke.VarHandles.makeFieldHandle(MemberName,Class,boolean) staticVarHandle 0
           NOTIFIES jdk.internal.misc.Unsafe.staticFieldOffset(Field) staticOffset 1
           # What the collector takes.
-          NOTIFIES java.util.WeakHashMap.put(Object,Object) keep 1
+          NOTIFIES java.util.WeakHashMap.put(Object,Object) retain 1
           REPLACES java.nio.Bits.reserveMemory(long,long) reserveMemory 0 2
           # Chance.
           ON_LOOP java.util.Random.seedUniquifier() seed
           # The process and its machine.
-          ANSWERS java.net.InetAddress.getLocalHost() localHost
+          RETURNS_IF_NON_NULL java.net.InetAddress.getLocalHost() localHost
           REPLACES java.lang.Runtime.exit(int) exit 1
           REPLACES java.lang.Runtime.halt(int) halt 1
           SIMULATED java.lang.Runtime.addShutdownHook(Thread) addExitHook 1
           SIMULATED java.lang.Runtime.removeShutdownHook(Thread) removeExitHook 1
-          ANSWERS jdk.internal.misc.Signal.handle(Signal,Signal$Handler) signalHandler 0 1
+          RETURNS_IF_NON_NULL jdk.internal.misc.Signal.handle(Signal,Signal$Handler) signalHandler 0 1
           REPLACES jdk.internal.misc.Signal.raise(Signal) raise 0
-          NOTIFIES java.lang.ProcessImpl.start(String[],Map,String,ProcessBuilder$Redirect[],boolean) refuseProgram
+          NOTIFIES java.lang.ProcessImpl.start(String[],Map,String,ProcessBuilder$Redirect[],boolean) refuseSubprocess
           REPLACES java.lang.ProcessHandleImpl.destroyProcess(boolean) isSimulated
           # Only the machine's own kernel could send a file to a socket by itself.
           REPLACES sun.nio.ch.UnixFileDispatcherImpl.canTransferToDirectly(SelectableChannel) isSimulated
@@ -105,18 +105,18 @@ final class MethodEntryHooks {
      * The hook is called when the method returns, with the values that the variables have at that
      * point.
      */
-    THEN,
+    ON_RETURN,
     /** If the hook returns true, the method returns immediately, with false if it has a result. */
     REPLACES,
     /** If the hook's result is not null, the method returns it immediately. */
-    ANSWERS,
+    RETURNS_IF_NON_NULL,
     /** The hook's result replaces the first listed variable, and the method continues. */
-    CHANGES,
+    REPLACES_ARGUMENT,
     /**
      * The hook's result, an array, replaces the method's array, offset and length arguments, and
      * the method continues.
      */
-    CHANGES_PART,
+    REPLACES_ARRAY_RANGE,
     /**
      * The hook replaces the method if the receiver is a platform thread that is backed by a virtual
      * thread.
@@ -175,12 +175,12 @@ final class MethodEntryHooks {
         Label resume = new Label();
         switch (entry.mode()) {
           case NOTIFIES -> call(entry);
-          case THEN -> {} // See visitInsn.
-          case CHANGES -> {
+          case ON_RETURN -> {} // See visitInsn.
+          case REPLACES_ARGUMENT -> {
             call(entry);
             super.visitVarInsn(Opcodes.ASTORE, entry.localSlots().getFirst());
           }
-          case CHANGES_PART -> {
+          case REPLACES_ARRAY_RANGE -> {
             int array = entry.localSlots().get(2);
             call(entry);
             super.visitInsn(Opcodes.DUP);
@@ -199,7 +199,7 @@ final class MethodEntryHooks {
             super.visitInsn(result.getOpcode(Opcodes.IRETURN));
             emitResumeLabel(resume);
           }
-          case ANSWERS -> {
+          case RETURNS_IF_NON_NULL -> {
             call(entry);
             super.visitInsn(Opcodes.DUP);
             super.visitJumpInsn(Opcodes.IFNULL, resume);
@@ -221,7 +221,7 @@ final class MethodEntryHooks {
     @Override
     public void visitInsn(int opcode) {
       if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) {
-        entries.stream().filter(entry -> entry.mode() == HookMode.THEN).forEach(this::call);
+        entries.stream().filter(entry -> entry.mode() == HookMode.ON_RETURN).forEach(this::call);
       }
       super.visitInsn(opcode);
     }

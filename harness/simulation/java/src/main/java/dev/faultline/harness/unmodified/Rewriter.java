@@ -134,18 +134,18 @@ final class Rewriter implements Hooks.Definer {
           java/lang/Integer:java/lang/System.getProperty getProperty
           java/lang/Long:java/lang/System.getProperty getProperty
           java/lang/Thread:java/lang/Thread.isDaemon isDaemon
-          java/util/concurrent/ThreadLocalRandom:java/lang/Thread.threadId number
-          java/util/Timer:java/lang/ref/Cleaner.register whenClosed
-          java/util/concurrent/Executors$AutoShutdownDelegatedExecutorService:java/lang/ref/Cleaner.register whenClosed
-          sun/nio/ch/NioSocketImpl:java/lang/ref/Cleaner.register whenClosed
-          sun/nio/ch/DatagramChannelImpl:java/lang/ref/Cleaner.register whenClosed
+          java/util/concurrent/ThreadLocalRandom:java/lang/Thread.threadId threadSequenceNumber
+          java/util/Timer:java/lang/ref/Cleaner.register registerExplicitCleanup
+          java/util/concurrent/Executors$AutoShutdownDelegatedExecutorService:java/lang/ref/Cleaner.register registerExplicitCleanup
+          sun/nio/ch/NioSocketImpl:java/lang/ref/Cleaner.register registerExplicitCleanup
+          sun/nio/ch/DatagramChannelImpl:java/lang/ref/Cleaner.register registerExplicitCleanup
           java/lang/Object.hashCode hashOf
           java/lang/System.identityHashCode identityHashCode
           java/lang/ClassLoader.defineClass0 defineHidden
           java/lang/Class.getDeclaredMethods0 +orderedMethods
           java/lang/Class.getDeclaredConstructors0 +orderedConstructors
           java/net/NetworkInterface:java/net/NetworkInterface.getAll +interfaces
-          sun/reflect/annotation/AnnotationInvocationHandler:java/util/Map.get +ofAnnotation
+          sun/reflect/annotation/AnnotationInvocationHandler:java/util/Map.get +annotationValue
           pool:java/lang/Thread.currentThread currentThread
           jdk/internal/misc/InnocuousThread:java/lang/Thread.currentThread currentThread
           pool:jdk/internal/misc/Unsafe.park park
@@ -357,7 +357,7 @@ final class Rewriter implements Hooks.Definer {
         }
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
         if (name.equals("getPlatformMBeanServer")) {
-          hook("beans");
+          hook("mbeanServer");
           super.visitTypeInsn(Opcodes.CHECKCAST, "javax/management/MBeanServer");
         }
       }

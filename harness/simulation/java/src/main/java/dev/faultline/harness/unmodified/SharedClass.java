@@ -109,7 +109,7 @@ final class SharedClass extends ClassVisitor {
       Rewriter.emitHookCall(staticInitializer, "of");
       staticInitializer.visitInsn(Opcodes.DUP);
       staticInitializer.visitFieldInsn(Opcodes.PUTSTATIC, name, HELPER, "L" + STATICS + ";");
-      staticInitializer.visitFieldInsn(Opcodes.GETFIELD, STATICS, "isReady", "[Z");
+      staticInitializer.visitFieldInsn(Opcodes.GETFIELD, STATICS, "isInitialized", "[Z");
       staticInitializer.visitFieldInsn(Opcodes.PUTSTATIC, name, READY, "[Z");
       declare(HELPER, "L" + STATICS + ";", Opcodes.ACC_PUBLIC);
       declare(READY, "[Z", Opcodes.ACC_PUBLIC);
@@ -230,7 +230,7 @@ final class SharedClass extends ClassVisitor {
   static void emitInitializationCheck(MethodVisitor method, ClassMetadata type) {
     if (type.isInterface()) {
       pushHelper(method, type);
-      Rewriter.emitHookCall(method, "use");
+      Rewriter.emitHookCall(method, "ensureInitialized");
     } else {
       method.visitMethodInsn(
           Opcodes.INVOKESTATIC, type.name, Statics.INIT_CHECK_METHOD, "()V", false);
@@ -296,7 +296,7 @@ final class SharedClass extends ClassVisitor {
     method.visitTryCatchBlock(from, to, failed, null);
     method.visitCode();
     pushHelper(method, self);
-    Rewriter.emitHookCall(method, "begin");
+    Rewriter.emitHookCall(method, "beginInitialization");
     method.visitJumpInsn(Opcodes.IFEQ, done);
     method.visitLabel(from);
     self.supertypesToInitialize().forEach(supertype -> emitInitializationCheck(method, supertype));
@@ -321,7 +321,7 @@ final class SharedClass extends ClassVisitor {
   private void emitInitializationEnd(MethodVisitor method) {
     pushHelper(method, self);
     method.visitInsn(Opcodes.SWAP);
-    Rewriter.emitHookCall(method, "end");
+    Rewriter.emitHookCall(method, "endInitialization");
     method.visitInsn(Opcodes.RETURN);
   }
 }

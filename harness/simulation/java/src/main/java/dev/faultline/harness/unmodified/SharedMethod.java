@@ -115,7 +115,7 @@ final class SharedMethod extends MethodVisitor {
       } else {
         super.visitVarInsn(Opcodes.ALOAD, 0);
       }
-      Rewriter.emitHookCall(mv, "whenFree");
+      Rewriter.emitHookCall(mv, "awaitFree");
       super.visitInsn(Opcodes.DUP);
       super.visitVarInsn(Opcodes.ASTORE, Objects.requireNonNull(monitors).methodMonitorLocal());
       super.visitInsn(Opcodes.MONITORENTER);
@@ -165,7 +165,7 @@ final class SharedMethod extends MethodVisitor {
       Rewriter.emitHookCall(mv, "monitor");
     }
     if (isEnter) {
-      Rewriter.emitHookCall(mv, "whenFree");
+      Rewriter.emitHookCall(mv, "awaitFree");
     }
     if (monitorLocal >= 0) {
       super.visitInsn(isEnter ? Opcodes.DUP : Opcodes.POP);
@@ -243,7 +243,7 @@ final class SharedMethod extends MethodVisitor {
       if (!isLast) {
         super.visitInsn(Opcodes.POP); // Drops the reference queue or cleanup action.
       }
-      Rewriter.emitHookCall(mv, "keep");
+      Rewriter.emitHookCall(mv, "retain");
     }
     boolean isForName = owner.equals("java/lang/Class") && name.equals("forName");
     if (isForName && descriptor.startsWith("(Ljava/lang/String;Z")) {

@@ -33,8 +33,8 @@ final class SocketPatch {
   private static final Map<String, String> NATIVES =
       Rewriter.parseTable(
           """
-          sun/nio/ch/Net.isIPv6Available0 isThere
-          sun/nio/ch/Net.isReusePortAvailable0 isThere
+          sun/nio/ch/Net.isIPv6Available0 isSupported
+          sun/nio/ch/Net.isReusePortAvailable0 isSupported
           sun/nio/ch/Net.socket0 socket
           sun/nio/ch/Net.bind0 bind
           sun/nio/ch/Net.listen listen
@@ -52,28 +52,28 @@ final class SocketPatch {
           sun/nio/ch/Net.available available
           sun/nio/ch/Net.sendOOB sendUrgent
           sun/nio/ch/Net.discardOOB discardUrgent
-          sun/nio/ch/Net.joinOrDrop4 join
-          sun/nio/ch/Net.joinOrDrop6 join
-          sun/nio/ch/Net.blockOrUnblock4 block
-          sun/nio/ch/Net.blockOrUnblock6 block
+          sun/nio/ch/Net.joinOrDrop4 joinOrDrop
+          sun/nio/ch/Net.joinOrDrop6 joinOrDrop
+          sun/nio/ch/Net.blockOrUnblock4 blockMulticastSource
+          sun/nio/ch/Net.blockOrUnblock6 blockMulticastSource
           sun/nio/ch/Net.setInterface4 setMulticastHost
           sun/nio/ch/Net.getInterface4 multicastHost
           sun/nio/ch/Net.setInterface6 setMulticastIndex
           sun/nio/ch/Net.getInterface6 multicastIndex
-          sun/nio/ch/InheritedChannel.soType0 typeOfInput
+          sun/nio/ch/InheritedChannel.soType0 stdinSocketType
           sun/nio/ch/UnixAsynchronousSocketChannelImpl.checkConnect checkConnect
           sun/nio/ch/SocketDispatcher.read0 read
-          sun/nio/ch/SocketDispatcher.readv0 scatter
+          sun/nio/ch/SocketDispatcher.readv0 readv
           sun/nio/ch/SocketDispatcher.write0 write
-          sun/nio/ch/SocketDispatcher.writev0 gather
+          sun/nio/ch/SocketDispatcher.writev0 writev
           sun/nio/ch/DatagramDispatcher.read0 read
-          sun/nio/ch/DatagramDispatcher.readv0 scatter
+          sun/nio/ch/DatagramDispatcher.readv0 readv
           sun/nio/ch/DatagramDispatcher.write0 write
-          sun/nio/ch/DatagramDispatcher.writev0 gather
+          sun/nio/ch/DatagramDispatcher.writev0 writev
           sun/nio/ch/DatagramChannelImpl.receive0 receive
           sun/nio/ch/DatagramChannelImpl.send0 send
           sun/nio/ch/DatagramChannelImpl.disconnect0 disconnect
-          sun/nio/ch/UnixDomainSockets.socket0 localSocket
+          sun/nio/ch/UnixDomainSockets.socket0 unixSocket
           sun/nio/ch/UnixDomainSockets.bind0 bind
           sun/nio/ch/UnixDomainSockets.connect0 connect
           sun/nio/ch/UnixDomainSockets.accept0 accept
@@ -86,18 +86,18 @@ final class SocketPatch {
           sun/nio/ch/IOUtil.write1 writeOne
           sun/nio/ch/IOUtil.drain drain
           sun/nio/ch/IOUtil.drain1 drainOne
-          sun/nio/ch/EventFD.eventfd0 counter
-          sun/nio/ch/EventFD.set0 count
-          sun/nio/ch/EPoll.create selector
-          sun/nio/ch/EPoll.ctl watch
-          sun/nio/ch/EPoll.wait select
+          sun/nio/ch/EventFD.eventfd0 eventfd
+          sun/nio/ch/EventFD.set0 signalEventfd
+          sun/nio/ch/EPoll.create epollCreate
+          sun/nio/ch/EPoll.ctl epollCtl
+          sun/nio/ch/EPoll.wait epollWait
           sun/nio/ch/NativeThread.signal0 signal
           java/net/Inet4AddressImpl.isReachable0 isReachable
           java/net/Inet6AddressImpl.isReachable0 isReachable
-          java/net/NetworkInterface.supportsMulticast0 isThere
-          jdk/net/LinuxSocketOptions.keepAliveOptionsSupported0 isThere
-          jdk/net/LinuxSocketOptions.quickAckSupported0 isThere
-          jdk/net/LinuxSocketOptions.incomingNapiIdSupported0 isThere
+          java/net/NetworkInterface.supportsMulticast0 isSupported
+          jdk/net/LinuxSocketOptions.keepAliveOptionsSupported0 isSupported
+          jdk/net/LinuxSocketOptions.quickAckSupported0 isSupported
+          jdk/net/LinuxSocketOptions.incomingNapiIdSupported0 isSupported
           jdk/net/LinuxSocketOptions.setTcpKeepAliveProbes0 setLinuxOption
           jdk/net/LinuxSocketOptions.setTcpKeepAliveTime0 setLinuxOption
           jdk/net/LinuxSocketOptions.setTcpKeepAliveIntvl0 setLinuxOption

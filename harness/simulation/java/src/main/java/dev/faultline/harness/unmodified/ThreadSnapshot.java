@@ -90,7 +90,7 @@ record ThreadSnapshot(
 
   private static Method method(Class<?> type, String name, Class<?>... parameters)
       throws NoSuchMethodException {
-    Jdk.open(type.getModule(), type.getPackageName());
+    Jdk.openPackage(type.getModule(), type.getPackageName());
     Method method = type.getDeclaredMethod(name, parameters);
     method.setAccessible(true);
     return method;
@@ -139,7 +139,7 @@ record ThreadSnapshot(
     }
     ThreadSnapshot owner = lockOwner(all);
     try {
-      Jdk.open(ThreadInfo.class.getModule(), ThreadInfo.class.getPackageName());
+      Jdk.openPackage(ThreadInfo.class.getModule(), ThreadInfo.class.getPackageName());
       Constructor<ThreadInfo> constructor =
           ThreadInfo.class.getDeclaredConstructor(
               Thread.class,

@@ -57,16 +57,16 @@ public final class Classes {
   /**
    * Returns the class if another process has already defined it from the same bytes, or else null.
    */
-  public static @Nullable Class<?> defined(
+  public static @Nullable Class<?> findDefined(
       ClassLoader loader, byte[] bytes, int offset, int length) {
     Hooks.Definer definer = Hooks.definer;
     return definer == null ? null : definer.findDefined(loader, part(bytes, offset, length));
   }
 
-  /** Like {@link #defined}, for a class that is defined through a Lookup. */
-  public static @Nullable Class<?> definedViaLookup(byte[] bytes, MethodHandles.Lookup host) {
+  /** Like {@link #findDefined}, for a class that is defined through a Lookup. */
+  public static @Nullable Class<?> findDefinedViaLookup(byte[] bytes, MethodHandles.Lookup host) {
     ClassLoader loader = host.lookupClass().getClassLoader();
-    return loader == null ? null : defined(loader, bytes, 0, bytes.length);
+    return loader == null ? null : findDefined(loader, bytes, 0, bytes.length);
   }
 
   /**
@@ -126,7 +126,7 @@ public final class Classes {
   }
 
   /** Like {@link #staticHandle}, but returns a VarHandle. */
-  public static @Nullable VarHandle staticVariable(Object field) {
+  public static @Nullable VarHandle staticVarHandle(Object field) {
     return Modifier.isStatic(((Member) field).getModifiers()) && isNonBootstrapMember(field)
         ? Links.varHandle((Member) field)
         : null;
@@ -150,7 +150,7 @@ public final class Classes {
     return ((Member) field).getDeclaringClass().getClassLoader() != null;
   }
 
-  public static @Nullable Object ofAnnotation(@Nullable Object value) {
+  public static @Nullable Object annotationValue(@Nullable Object value) {
     return Hooks.world == null ? value : Statics.mapAnnotationValue(value);
   }
 

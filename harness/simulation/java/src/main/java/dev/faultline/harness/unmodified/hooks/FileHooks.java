@@ -83,16 +83,16 @@ public final class FileHooks {
     return process == null ? null : process.observingDisk();
   }
 
-  public static void writing(Object file, int length) throws IOException {
-    writingAt(file, -1, length);
+  public static void beforeWrite(Object file, int length) throws IOException {
+    beforeWriteAt(file, -1, length);
   }
 
-  public static void writingOne(Object file) throws IOException {
-    writing(file, 1);
+  public static void beforeWriteByte(Object file) throws IOException {
+    beforeWrite(file, 1);
   }
 
-  public static void writingAll(Object file, byte[] data) throws IOException {
-    writing(file, data.length);
+  public static void beforeWriteArray(Object file, byte[] data) throws IOException {
+    beforeWrite(file, data.length);
   }
 
   private static FileDescriptor descriptor(Object file) throws IOException {
@@ -102,7 +102,7 @@ public final class FileHooks {
     return file instanceof RandomAccessFile random ? random.getFD() : (FileDescriptor) file;
   }
 
-  public static void writingAt(Object file, long position, int length) throws IOException {
+  public static void beforeWriteAt(Object file, long position, int length) throws IOException {
     Disk disk = disk();
     if (disk != null) {
       disk.beforeWrite(descriptor(file), position, length);
@@ -113,19 +113,19 @@ public final class FileHooks {
    * Reports a gathering write of the {@code count} iovec structures at {@code address}. See
    * writev(2).
    */
-  public static void gathering(FileDescriptor file, long address, int count) throws IOException {
+  public static void beforeWritev(FileDescriptor file, long address, int count) throws IOException {
     Disk disk = disk();
     if (disk != null) {
       long sum = 0;
       for (int i = 0; i < count; i++) {
-        sum += Jdk.word(address + 16L * i + 8);
+        sum += Jdk.getLong(address + 16L * i + 8);
       }
       disk.beforeWrite(file, -1, sum);
     }
   }
 
   /** Reports that a file is about to be truncated or extended. */
-  public static void truncating(Object file, long size) throws IOException {
+  public static void beforeResize(Object file, long size) throws IOException {
     Disk disk = disk();
     if (disk != null) {
       disk.beforeResize(descriptor(file), size);
@@ -133,12 +133,12 @@ public final class FileHooks {
   }
 
   /** Reports a transfer from another file to the current position of {@code to}. */
-  public static void transferring(FileDescriptor to, long length) throws IOException {
-    transferringTo(to, -1, length);
+  public static void beforeTransfer(FileDescriptor to, long length) throws IOException {
+    beforeTransferAt(to, -1, length);
   }
 
   /** Reports a transfer from another file to the given position of {@code to}. */
-  public static void transferringTo(FileDescriptor to, long position, long length)
+  public static void beforeTransferAt(FileDescriptor to, long position, long length)
       throws IOException {
     Disk disk = disk();
     if (disk != null) {
@@ -147,7 +147,7 @@ public final class FileHooks {
   }
 
   /** Reports that a new file is being filled with a copy of another file. */
-  public static void filling(int file) throws IOException {
+  public static void beforeCopy(int file) throws IOException {
     Disk disk = disk();
     if (disk != null) {
       disk.beforeCopy(file);
@@ -155,7 +155,7 @@ public final class FileHooks {
   }
 
   /** Reports a {@code FileChannel.map} if it can change the file. */
-  public static void mapping(FileDescriptor file, int mode, long position, long length)
+  public static void beforeMap(FileDescriptor file, int mode, long position, long length)
       throws IOException {
     Disk disk = disk();
     if (disk != null && mode == MAP_RW) {
@@ -163,7 +163,7 @@ public final class FileHooks {
     }
   }
 
-  public static void written(Object file) throws IOException {
+  public static void afterWrite(Object file) throws IOException {
     Disk disk = disk();
     if (disk != null) {
       disk.afterWrite(descriptor(file));
@@ -171,7 +171,7 @@ public final class FileHooks {
   }
 
   /** Reports that the directory entry {@code path} has been added or removed. */
-  public static void named(Object path) {
+  public static void afterEntryChange(Object path) {
     Disk disk = disk();
     if (disk != null) {
       disk.afterChange(path.toString());
@@ -179,18 +179,18 @@ public final class FileHooks {
   }
 
   /** Reports the creation of a directory entry, and throws unless it is allowed. */
-  public static void creating(Object path) throws IOException {
-    changingEntry(path);
+  public static void beforeCreate(Object path) throws IOException {
+    checkEntryChange(path);
     Disk disk = disk();
     if (disk != null) {
       disk.beforeCreate(path.toString());
     }
   }
 
-  /** Like {@link #creating}, but returns true instead of throwing, for {@code File.mkdir}. */
-  public static boolean isCreationBarred(Object path) {
+  /** Like {@link #beforeCreate}, but returns true instead of throwing, for {@code File.mkdir}. */
+  public static boolean isCreationDenied(Object path) {
     try {
-      creating(path);
+      beforeCreate(path);
       return false;
     } catch (IOException unused) {
       return true;
@@ -198,37 +198,37 @@ public final class FileHooks {
   }
 
   /** Reports the removal of a directory entry. */
-  public static void removing(Object path) throws IOException {
+  public static void beforeRemove(Object path) throws IOException {
     Disk disk = disk();
     if (disk != null) {
       disk.beforeRemove(path.toString());
     }
   }
 
-  /** Like {@link #removing}, for unlinkat(2). */
-  public static void removingAt(int directory, byte[] name) throws IOException {
-    removing(resolveAt(directory, name));
+  /** Like {@link #beforeRemove}, for unlinkat(2). */
+  public static void beforeRemoveAt(int directory, byte[] name) throws IOException {
+    beforeRemove(resolveAt(directory, name));
   }
 
   /** Reports a rename. */
-  public static void renaming(Object from, Object to) throws IOException {
+  public static void beforeRename(Object from, Object to) throws IOException {
     Disk disk = disk();
     if (disk != null) {
       disk.beforeRename(from.toString(), to.toString());
     }
   }
 
-  /** Like {@link #renaming}, for renameat(2). */
-  public static void renamingAt(int fromDirectory, byte[] from, int toDirectory, byte[] to)
+  /** Like {@link #beforeRename}, for renameat(2). */
+  public static void beforeRenameAt(int fromDirectory, byte[] from, int toDirectory, byte[] to)
       throws IOException {
-    renaming(resolveAt(fromDirectory, from), resolveAt(toDirectory, to));
+    beforeRename(resolveAt(fromDirectory, from), resolveAt(toDirectory, to));
   }
 
   /**
    * Simulates an fsync. Returns true if the simulator has handled it, so that the real fsync can be
    * skipped.
    */
-  public static boolean syncing(FileDescriptor file) throws IOException {
+  public static boolean fsync(FileDescriptor file) throws IOException {
     if (Hooks.process() == null || !file.valid()) {
       return false;
     }
@@ -239,8 +239,8 @@ public final class FileHooks {
     return true;
   }
 
-  /** Like {@link #syncing}, for {@code MappedByteBuffer.force} and {@code MemorySegment.force}. */
-  public static boolean syncingMemory(long address, long index, long length) {
+  /** Like {@link #fsync}, for {@code MappedByteBuffer.force} and {@code MemorySegment.force}. */
+  public static boolean msync(long address, long index, long length) {
     Disk disk = disk();
     if (disk != null) {
       try {
@@ -252,7 +252,7 @@ public final class FileHooks {
     return disk != null;
   }
 
-  public static void locking(FileChannel file) {
+  public static void beforeLock(FileChannel file) {
     SimulatedProcess process = Hooks.process();
     if (process != null) {
       process.onFileLock(file);
@@ -276,7 +276,7 @@ public final class FileHooks {
   /**
    * Returns the total and the free space, in bytes, that every disk reports to simulated processes.
    */
-  public static long room() {
+  public static long diskSpace() {
     return DISK_SPACE_BYTES;
   }
 
@@ -288,28 +288,28 @@ public final class FileHooks {
     Hooks.refuse("an AsynchronousFileChannel");
   }
 
-  public static void changing(Object path) throws IOException {
+  public static void checkChange(Object path) throws IOException {
     checkWritable(path, /* followsLink= */ true);
   }
 
-  /** Like {@link #changing}, for a change of the directory entry and not of a link's target. */
-  public static void changingEntry(Object path) throws IOException {
+  /** Like {@link #checkChange}, for a change of the directory entry and not of a link's target. */
+  public static void checkEntryChange(Object path) throws IOException {
     checkWritable(path, /* followsLink= */ false);
   }
 
-  /** Like {@link #changingEntry}, for a name that is relative to a file descriptor. */
-  public static void changingEntryAt(int directory, byte[] name) throws IOException {
-    changingEntry(resolveAt(directory, name));
+  /** Like {@link #checkEntryChange}, for a name that is relative to a file descriptor. */
+  public static void checkEntryChangeAt(int directory, byte[] name) throws IOException {
+    checkEntryChange(resolveAt(directory, name));
   }
 
-  /** Like {@link #changing}, for the file that is open as {@code descriptor}. */
-  public static void changingOpenFile(int descriptor) throws IOException {
-    changing("/proc/self/fd/".concat(Integer.toString(descriptor)));
+  /** Like {@link #checkChange}, for the file that is open as {@code descriptor}. */
+  public static void checkOpenFileChange(int descriptor) throws IOException {
+    checkChange("/proc/self/fd/".concat(Integer.toString(descriptor)));
   }
 
-  /** Like {@link #openingWith}, for openat(2). */
-  public static void openingAt(int directory, byte[] name, int flags) throws IOException {
-    openingWith(resolveAt(directory, name), flags);
+  /** Like {@link #beforeOpen}, for openat(2). */
+  public static void beforeOpenAt(int directory, byte[] name, int flags) throws IOException {
+    beforeOpen(resolveAt(directory, name), flags);
   }
 
   private static String resolveAt(int directory, byte[] name) {
@@ -326,10 +326,10 @@ public final class FileHooks {
     }
   }
 
-  /** Like {@link #isBarred}, for a change of the directory entry. */
-  public static boolean isEntryBarred(Object path) {
+  /** Like {@link #isChangeDenied}, for a change of the directory entry. */
+  public static boolean isEntryChangeDenied(Object path) {
     try {
-      changingEntry(path);
+      checkEntryChange(path);
       return false;
     } catch (IOException unused) {
       return true;
@@ -337,12 +337,12 @@ public final class FileHooks {
   }
 
   /**
-   * Like {@link #changing}, but returns true if the change is forbidden, for JDK methods that
+   * Like {@link #checkChange}, but returns true if the change is forbidden, for JDK methods that
    * report failure by their return value.
    */
-  public static boolean isBarred(Object path) {
+  public static boolean isChangeDenied(Object path) {
     try {
-      changing(path);
+      checkChange(path);
       return false;
     } catch (IOException unused) {
       return true;
@@ -350,15 +350,15 @@ public final class FileHooks {
   }
 
   /** Checks and reports the opening of a RandomAccessFile. Bit 0 of the mode means read-only. */
-  public static void opening(Object path, int mode) throws IOException {
+  public static void beforeOpenRandomAccess(Object path, int mode) throws IOException {
     if ((mode & 1) == 0) {
-      openingOutput(path, /* keepsContents= */ true);
+      beforeOpenOutput(path, /* keepsContents= */ true);
     }
   }
 
   /** Checks and reports the opening of a FileOutputStream. */
-  public static void openingOutput(Object path, boolean keepsContents) throws IOException {
-    changing(path);
+  public static void beforeOpenOutput(Object path, boolean keepsContents) throws IOException {
+    checkChange(path);
     Disk disk = disk();
     if (disk != null) {
       try {
@@ -370,9 +370,9 @@ public final class FileHooks {
   }
 
   /** Checks and reports an open(2), unless its access mode is O_RDONLY. */
-  public static void openingWith(Object path, int flags) throws IOException {
+  public static void beforeOpen(Object path, int flags) throws IOException {
     if ((flags & O_ACCMODE) != 0) {
-      changing(path);
+      checkChange(path);
       Disk disk = disk();
       if (disk != null) {
         disk.beforeOpen(path.toString(), (flags & O_CREAT) != 0, (flags & O_TRUNC) != 0);

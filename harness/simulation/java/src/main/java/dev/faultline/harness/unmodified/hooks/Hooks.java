@@ -84,10 +84,10 @@ public final class Hooks {
     void start(Thread thread);
 
     /** Returns the scheduler for a virtual thread that the running thread is creating. */
-    Executor schedulerOfNew();
+    Executor schedulerForNewThread();
 
     /** Registers a virtual thread that is about to start. */
-    void starting(Thread virtual);
+    void onVirtualThreadStart(Thread virtual);
 
     /** Returns the Thread object that the program sees as its current thread. */
     Thread visibleThread(Thread virtual);
@@ -105,7 +105,7 @@ public final class Hooks {
     long seed();
 
     /** Returns the running thread's sequence number, which is deterministic. */
-    long number();
+    long threadSequenceNumber();
 
     /**
      * Schedules {@code command} after a delay in virtual time. Also called on the event loop's
@@ -167,7 +167,7 @@ public final class Hooks {
     Threads.ThreadTable threads();
 
     /** Returns the process's MBeanServer. */
-    Object beans();
+    Object mbeanServer();
 
     /** Returns the disk to which the current thread must report file operations, if any. */
     FileHooks.@Nullable Disk observingDisk();
@@ -310,18 +310,18 @@ public final class Hooks {
     return true;
   }
 
-  public static @Nullable Executor schedulerOfNew(@Nullable Executor given) {
+  public static @Nullable Executor schedulerForNewThread(@Nullable Executor given) {
     if (given != null) {
       return given;
     }
     SimulationRuntime simulation = runtimeIfSimulated();
-    return simulation == null ? null : simulation.schedulerOfNew();
+    return simulation == null ? null : simulation.schedulerForNewThread();
   }
 
-  public static void starting(Thread virtual) {
+  public static void onVirtualThreadStart(Thread virtual) {
     SimulationRuntime active = runtimeIfOnLoop();
     if (active != null) {
-      active.starting(virtual);
+      active.onVirtualThreadStart(virtual);
     }
   }
 
@@ -436,9 +436,9 @@ public final class Hooks {
    * Replaces the thread ID that ThreadLocalRandom mixes into its output with a deterministic
    * number.
    */
-  public static long number(Thread thread) {
+  public static long threadSequenceNumber(Thread thread) {
     SimulationRuntime simulation = runtimeIfSimulated();
-    return simulation == null ? thread.threadId() : simulation.number();
+    return simulation == null ? thread.threadId() : simulation.threadSequenceNumber();
   }
 
   /** Returns a deterministic seed for a new random number generator. */
@@ -698,7 +698,7 @@ public final class Hooks {
   public static boolean desiredAssertionStatus(Class<?> type) {
     SimulatedProcess process = process();
     return type.desiredAssertionStatus()
-        || (process != null && Jdk.asserts(process.loader(), type.getName()));
+        || (process != null && Jdk.desiredAssertionStatus(process.loader(), type.getName()));
   }
 
   public static Properties getProperties() {
@@ -735,19 +735,19 @@ public final class Hooks {
    * Keeps the referent of a weak reference alive for the lifetime of the process. Otherwise
    * programs could observe the timing of garbage collection, which is nondeterministic.
    */
-  public static void keep(@Nullable Object referent) {
+  public static void retain(@Nullable Object referent) {
     if (runtimeIfSimulated() != null) {
       Statics.keep(referent);
     }
   }
 
   /**
-   * Replaces Cleaner.register, and applies {@link #keep} to the object. An HttpClient, for example,
-   * stops its thread when it is collected.
+   * Replaces Cleaner.register, and applies {@link #retain} to the object. An HttpClient, for
+   * example, stops its thread when it is collected.
    */
   public static Cleaner.Cleanable registerRetained(
       Cleaner cleaner, Object object, Runnable action) {
-    keep(object);
+    retain(object);
     return cleaner.register(object, action);
   }
 
@@ -774,7 +774,8 @@ public final class Hooks {
    * collection, on a thread outside the simulation. It would also retain forever a timer that its
    * own tasks reference, and with it the whole process.
    */
-  public static Cleaner.Cleanable whenClosed(Cleaner cleaner, Object object, Runnable action) {
+  public static Cleaner.Cleanable registerExplicitCleanup(
+      Cleaner cleaner, Object object, Runnable action) {
     return runtimeIfSimulated() == null
         ? cleaner.register(object, action)
         : new ExplicitCleanable(action);
@@ -819,12 +820,12 @@ public final class Hooks {
   }
 
   /** Returns the current process's MBean server, or {@code platform} outside the simulation. */
-  public static Object beans(Object platform) {
+  public static Object mbeanServer(Object platform) {
     SimulatedProcess process = process();
-    return process == null ? platform : process.beans();
+    return process == null ? platform : process.mbeanServer();
   }
 
-  public static void refuseProgram() throws IOException {
+  public static void refuseSubprocess() throws IOException {
     refuse("a program of its own");
   }
 
@@ -844,7 +845,7 @@ public final class Hooks {
     Jdk.carrier();
     Jdk.backing(Thread.currentThread());
     ByteBuffer.allocateDirect(1); // The JDK reads its direct memory limit on the first allocation.
-    Jdk.state(Jdk.virtual(Runnable::run, "", 0, () -> {}));
+    Jdk.state(Jdk.newVirtualThread(Runnable::run, "", 0, () -> {}));
   }
 
   /**
@@ -853,10 +854,10 @@ public final class Hooks {
    */
   public static Thread newVirtualThread(
       Executor scheduler, String name, Runnable task, @Nullable Thread platform) {
-    Thread virtual = Jdk.virtual(scheduler, name, 0, task);
+    Thread virtual = Jdk.newVirtualThread(scheduler, name, 0, task);
     if (platform != null) {
       virtual.setContextClassLoader(platform.getContextClassLoader());
-      Jdk.back(platform, virtual);
+      Jdk.setBacking(platform, virtual);
     }
     return virtual;
   }
@@ -881,7 +882,7 @@ public final class Hooks {
     Jdk.dropScheduler(virtual);
     Jdk.dropTimeout(virtual);
     Jdk.dropLocals(virtual);
-    Jdk.dropInherited(virtual);
+    Jdk.dropInheritableLocals(virtual);
   }
 
   public static boolean takeParkPermit(Thread virtual) {

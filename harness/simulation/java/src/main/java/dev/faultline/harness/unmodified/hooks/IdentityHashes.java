@@ -45,7 +45,7 @@ public final class IdentityHashes {
    * x, y and z by one position, and w is the result. Called once.
    */
   static void locateGenerator() {
-    long thread = Jdk.memory(Jdk.carrier());
+    long thread = Jdk.nativeThreadAddress(Jdk.carrier());
     int[] before = readWords(thread);
     int hash = System.identityHashCode(new Object());
     int[] after = readWords(thread);
@@ -65,7 +65,7 @@ public final class IdentityHashes {
   private static int[] readWords(long address) {
     int[] words = new int[MAX_WORDS];
     for (int i = 0; i < MAX_WORDS; i++) {
-      words[i] = (int) Jdk.word(address + (long) i * WORD_BYTES);
+      words[i] = (int) Jdk.getLong(address + (long) i * WORD_BYTES);
     }
     return words;
   }
@@ -146,19 +146,19 @@ public final class IdentityHashes {
     int slot = slot();
     int before = hashedCounts == null ? 0 : hashedCounts[slot];
     long generator = generatorAddress();
-    Jdk.setWord(generator, Integer.toUnsignedLong(mix(name + before)));
-    Jdk.setWord(generator + 2 * WORD_BYTES, MARK);
+    Jdk.putLong(generator, Integer.toUnsignedLong(mix(name + before)));
+    Jdk.putLong(generator + 2 * WORD_BYTES, MARK);
   }
 
   /** Counts the object if the JVM has just assigned its hash. */
   private void end() {
     long generator = generatorAddress();
-    long wx = Jdk.word(generator);
+    long wx = Jdk.getLong(generator);
     if (wx >>> 32 != MARK) {
       return;
     }
     // Clears the marker, or an enclosing call would count too.
-    Jdk.setWord(generator, wx & 0xffff_ffffL);
+    Jdk.putLong(generator, wx & 0xffff_ffffL);
     int slot = slot();
     if (slot != 0) { // Code outside the simulation runs in a nondeterministic order.
       if (hashedCounts == null) {
@@ -173,7 +173,7 @@ public final class IdentityHashes {
    * carriers when it blocks.
    */
   private static long generatorAddress() {
-    return Jdk.memory(Jdk.carrier()) + generatorOffset;
+    return Jdk.nativeThreadAddress(Jdk.carrier()) + generatorOffset;
   }
 
   private static int slot() {

@@ -30,7 +30,7 @@ public final class Jdk {
   public static native void unpark(Object platform);
 
   /** Creates a virtual thread that runs on {@code scheduler}. */
-  public static native Thread virtual(
+  public static native Thread newVirtualThread(
       Executor scheduler, String name, int characteristics, Runnable task);
 
   public static native Executor scheduler(Thread virtual);
@@ -38,7 +38,7 @@ public final class Jdk {
   /** Returns the virtual thread that backs a simulated platform thread, or null. */
   public static native @Nullable Thread backing(Thread platform);
 
-  public static native void back(Thread platform, Thread virtual);
+  public static native void setBacking(Thread platform, Thread virtual);
 
   /**
    * Sets a thread's ThreadLocalRandom seed, which would otherwise come from a JVM-wide sequence.
@@ -58,10 +58,10 @@ public final class Jdk {
   public static native Class<?> fieldType(Object member);
 
   /** Opens a package to all unnamed modules. */
-  public static native void open(Module module, String name);
+  public static native void openPackage(Module module, String name);
 
   /** Returns whether {@code loader} enables assertions for the named class. */
-  public static native boolean asserts(ClassLoader loader, String name);
+  public static native boolean desiredAssertionStatus(ClassLoader loader, String name);
 
   public static native VarHandle insertCoordinates(VarHandle variable, int index, Object[] values);
 
@@ -81,7 +81,7 @@ public final class Jdk {
 
   public static native void dropLocals(Thread thread);
 
-  public static native void dropInherited(Thread thread);
+  public static native void dropInheritableLocals(Thread thread);
 
   public static native boolean hasParkPermit(Thread virtual);
 
@@ -104,13 +104,13 @@ public final class Jdk {
 
   public static native void unblock(Thread virtual);
 
-  public static native int number(FileDescriptor file);
+  public static native int fd(FileDescriptor file);
 
   public static native boolean appends(FileDescriptor file);
 
   public static native long seek(FileDescriptor file, long to);
 
-  public static native long word(long address);
+  public static native long getLong(long address);
 
   /** Reads the 64-bit word at {@code offset} in an object. Offset 0 is the JVM's mark word. */
   public static native long header(Object object, long offset);
@@ -123,10 +123,10 @@ public final class Jdk {
 
   public static native void setLocks(ClassLoader loader, ConcurrentHashMap<String, Object> locks);
 
-  public static native void setWord(long address, long word);
+  public static native void putLong(long address, long word);
 
   /** Returns the address of the JVM's native structure for a running platform thread. */
-  public static native long memory(Thread platform);
+  public static native long nativeThreadAddress(Thread platform);
 
   /** Defines a hidden class, such as a lambda's. See ClassLoader.defineClass0. */
   public static native Class<?> defineHidden(
@@ -148,7 +148,7 @@ public final class Jdk {
 
   public static native void setHashes(Class<?> type, IdentityHashes hashes);
 
-  public static native void setNumber(FileDescriptor file, int number);
+  public static native void setFd(FileDescriptor file, int number);
 
   /**
    * Copies memory between arrays and native memory. A {@code null} base object makes its offset a
@@ -164,9 +164,9 @@ public final class Jdk {
   public static native IOException connectionReset();
 
   /** Returns the address of an {@code epoll_event} in an event array. See epoll_wait(2). */
-  public static native long event(long events, int index);
+  public static native long epollEventAddress(long events, int index);
 
-  public static native int fileOfEvent();
+  public static native int epollDataOffset();
 
   public static native void freeEvents(long events);
 

@@ -71,7 +71,7 @@ public interface Kernel {
 
   // Unix domain sockets.
 
-  int localSocket() throws IOException;
+  int unixSocket() throws IOException;
 
   void bind(FileDescriptor file, byte[] path) throws IOException;
 
@@ -86,12 +86,12 @@ public interface Kernel {
   int read(FileDescriptor file, long address, int length) throws IOException;
 
   /** Reads into the {@code count} buffers of the iovec array at {@code address}. See readv(2). */
-  long scatter(FileDescriptor file, long address, int count) throws IOException;
+  long readv(FileDescriptor file, long address, int count) throws IOException;
 
   int write(FileDescriptor file, long address, int length) throws IOException;
 
   /** Writes from the {@code count} buffers of the iovec array at {@code address}. See writev(2). */
-  long gather(FileDescriptor file, long address, int count) throws IOException;
+  long writev(FileDescriptor file, long address, int count) throws IOException;
 
   /** Returns the number of bytes available for reading, like the FIONREAD ioctl. */
   int available(FileDescriptor file) throws IOException;
@@ -110,10 +110,10 @@ public interface Kernel {
 
   void disconnect(FileDescriptor file, boolean ipv6) throws IOException;
 
-  int join(boolean joins, FileDescriptor file, int group, int networkInterface, int source)
+  int joinOrDrop(boolean joins, FileDescriptor file, int group, int networkInterface, int source)
       throws IOException;
 
-  int join(
+  int joinOrDrop(
       boolean joins,
       FileDescriptor file,
       byte[] group,
@@ -144,9 +144,9 @@ public interface Kernel {
 
   int drainOne(int file) throws IOException;
 
-  int counter() throws IOException;
+  int eventfd() throws IOException;
 
-  int count(int file) throws IOException;
+  int signalEventfd(int file) throws IOException;
 
   // Polling and epoll.
 
@@ -156,18 +156,18 @@ public interface Kernel {
    */
   int poll(FileDescriptor file, int events, long timeoutMillis) throws IOException;
 
-  int selector() throws IOException;
+  int epollCreate() throws IOException;
 
   /**
    * Adds (1), removes (2) or modifies (3) an entry of an epoll instance. Returns 0 or a positive
    * errno. See epoll_ctl(2).
    */
-  int watch(int selector, int operation, int file, int events);
+  int epollCtl(int selector, int operation, int file, int events);
 
   /**
    * Waits for events, writes them to native memory, and returns their number. See epoll_wait(2).
    */
-  int select(int selector, long address, int maxEvents, int timeoutMillis) throws IOException;
+  int epollWait(int selector, long address, int maxEvents, int timeoutMillis) throws IOException;
 
   /** Parks a virtual thread until {@code file} may be ready. The caller must then check again. */
   void park(int file, int events, long nanos);

@@ -34,7 +34,7 @@ public final class MachineHooks {
   }
 
   /** Replaces RuntimeMXBean.getName, from which programs also parse the process ID. */
-  public static String nameOfJvm(String real) {
+  public static String jvmName(String real) {
     return Hooks.runtimeIfSimulated() == null ? real : pid(0) + "@localhost";
   }
 
@@ -42,7 +42,7 @@ public final class MachineHooks {
    * Replaces RuntimeMXBean.getInputArguments, so that a simulated process does not see this JVM's
    * options.
    */
-  public static List<String> argumentsOfJvm(List<String> real) {
+  public static List<String> jvmArguments(List<String> real) {
     return Hooks.runtimeIfSimulated() == null ? real : List.of();
   }
 
@@ -51,7 +51,7 @@ public final class MachineHooks {
    * This covers memory, times, threads, garbage collection and machine statistics. All other
    * getters return 0.
    */
-  public static long figureOfJvm(long real, String method) {
+  public static long jvmStatistic(long real, String method) {
     Hooks.SimulationRuntime simulation = Hooks.runtimeIfSimulated();
     if (simulation == null) {
       return real;
@@ -77,7 +77,7 @@ public final class MachineHooks {
   }
 
   /** Replaces the machine's CPU load with 0. */
-  public static double loadOfMachine(double real) {
+  public static double cpuLoad(double real) {
     return Hooks.runtimeIfSimulated() == null ? real : 0;
   }
 

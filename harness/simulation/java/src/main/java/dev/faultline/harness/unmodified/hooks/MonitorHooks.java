@@ -77,12 +77,12 @@ public final class MonitorHooks {
       }
       address = markWord ^ INFLATED;
       for (int i = 0; i < MAX_WORDS; i++) {
-        wordsWhileLocked[i] = Jdk.word(address + i * WORD_BYTES);
+        wordsWhileLocked[i] = Jdk.getLong(address + i * WORD_BYTES);
       }
     }
     long self = Thread.currentThread().threadId();
     for (int i = 1; i < MAX_WORDS && ownerOffset == 0; i++) {
-      if (wordsWhileLocked[i] == self && Jdk.word(address + i * WORD_BYTES) == NO_OWNER) {
+      if (wordsWhileLocked[i] == self && Jdk.getLong(address + i * WORD_BYTES) == NO_OWNER) {
         ownerOffset = i * WORD_BYTES;
       }
     }
@@ -96,7 +96,7 @@ public final class MonitorHooks {
       return false;
     }
     if (state == INFLATED) {
-      long owner = ownerOffset == 0 ? NO_OWNER : Jdk.word((markWord ^ INFLATED) + ownerOffset);
+      long owner = ownerOffset == 0 ? NO_OWNER : Jdk.getLong((markWord ^ INFLATED) + ownerOffset);
       if (owner == NO_OWNER || owner == DEFLATER_MARKER) {
         return false;
       }
@@ -122,7 +122,7 @@ public final class MonitorHooks {
    * Returns {@code monitor}, which the caller is about to enter. A thread that is loading a class
    * first sleeps until it is free.
    */
-  public static @Nullable Object whenFree(@Nullable Object monitor) {
+  public static @Nullable Object awaitFree(@Nullable Object monitor) {
     if (Statics.noPreemptionDepth > 0 && monitor != null) {
       SimulationRuntime runtime = Hooks.runtimeIfSimulated();
       if (runtime != null && isHeldByOtherThread(monitor, runtime)) {
@@ -152,7 +152,7 @@ public final class MonitorHooks {
    * capable, and can neither check nor sleep first. This method therefore makes the loader appear
    * parallel capable to the JVM.
    */
-  public static void loaderMade(ClassLoader loader) {
+  public static void onLoaderCreated(ClassLoader loader) {
     if (Hooks.isSimulated() && Jdk.locks(loader) == null) {
       Jdk.setLocks(loader, NOT_PARALLEL_CAPABLE);
     }
@@ -171,7 +171,7 @@ public final class MonitorHooks {
    * Waits until the lock under which {@code loader} loads the named class is free. Called before
    * the JDK takes that lock, which covers calls by the JVM to loaders that override no methods.
    */
-  public static void beforeClass(ClassLoader loader, String name) {
+  public static void beforeLoadClass(ClassLoader loader, String name) {
     SimulationRuntime runtime = Hooks.runtimeIfSimulated();
     if (runtime != null) {
       Object lock = Jdk.loadingLock(loader, name);

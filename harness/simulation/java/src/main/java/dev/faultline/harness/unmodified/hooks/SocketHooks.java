@@ -42,7 +42,7 @@ public final class SocketHooks {
   }
 
   /** Reports an optional network feature as supported, regardless of the real host. */
-  public static boolean isThere() {
+  public static boolean isSupported() {
     return true;
   }
 
@@ -52,12 +52,12 @@ public final class SocketHooks {
   }
 
   /** Reports that standard input is not an inherited socket. */
-  public static int typeOfInput() {
+  public static int stdinSocketType() {
     return -1;
   }
 
   /** Reports that blocking individual multicast sources is not supported. */
-  public static int block() {
+  public static int blockMulticastSource() {
     return Kernel.UNAVAILABLE;
   }
 
@@ -69,7 +69,7 @@ public final class SocketHooks {
 
   /** Closes a socket. See {@link #close(int)}. */
   public static void close(FileDescriptor file) throws IOException {
-    close(Jdk.number(file));
+    close(Jdk.fd(file));
   }
 
   /**

@@ -86,7 +86,7 @@ public final class Statics {
   private static final Object FAILED = new Object();
 
   /** Whether the class is initialized, indexed by process slot. */
-  public final boolean[] isReady = (boolean[]) newSlots('Z');
+  public final boolean[] isInitialized = (boolean[]) newSlots('Z');
 
   private final Class<?> type;
   private final boolean isShared;
@@ -230,12 +230,12 @@ public final class Statics {
    *
    * @throws NoClassDefFoundError if initialization has failed before
    */
-  public boolean begin() {
+  public boolean beginInitialization() {
     Thread self = Thread.currentThread();
     while (true) {
       synchronized (this) {
         Object state = states[process];
-        if (isReady[process] || state == self) {
+        if (isInitialized[process] || state == self) {
           return false;
         }
         if (state == null) {
@@ -252,14 +252,14 @@ public final class Statics {
   }
 
   /**
-   * Completes the initialization that {@link #begin} started. Rethrows a non-null {@code failure}
-   * as the JVM would.
+   * Completes the initialization that {@link #beginInitialization} started. Rethrows a non-null
+   * {@code failure} as the JVM would.
    */
-  public void end(@Nullable Throwable failure) {
+  public void endInitialization(@Nullable Throwable failure) {
     List<Thread> all;
     synchronized (this) {
       states[process] = failure == null ? null : FAILED;
-      isReady[process] = failure == null;
+      isInitialized[process] = failure == null;
       all = waiters();
       waiters[process] = null;
     }
@@ -283,15 +283,15 @@ public final class Statics {
   }
 
   /** Initializes the class for the current process, if necessary. */
-  public void use() {
-    if (!isReady[process]) {
+  public void ensureInitialized() {
+    if (!isInitialized[process]) {
       initialized(type);
     }
   }
 
   /** Initializes the class for the current process, and returns that process's slot. */
   int slot() {
-    use();
+    ensureInitialized();
     return process;
   }
 
