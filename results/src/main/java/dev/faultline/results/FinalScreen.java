@@ -61,20 +61,20 @@ final class FinalScreen {
     addWarnings();
     addStatistics();
     if (run.verdict().equals("VALID")) {
-      FaultCoverage.describeGaps(run.nodes(), finished.history())
+      FaultCoverage.describeGaps(run.deployment().nodes(), finished.history())
           .ifPresent(gaps -> screen.text("not hit", ScreenText.withoutLongLists(gaps)));
     }
     addUpgradesAndCorruption();
     addOverloadWarning();
-    if (!run.describeSystem().equals(run.system())) {
+    if (!run.describeSystem().equals(run.deployment().system())) {
       screen.text("system", run.describeSystem());
     }
-    if (run.deviation() != null) {
-      screen.text("deviation", run.deviation() + " (a bug injected on purpose)");
+    if (run.deployment().deviation() != null) {
+      screen.text("deviation", run.deployment().deviation() + " (a bug injected on purpose)");
     }
     addNodeData();
     reproduceCommands().forEach(command -> screen.verbatim("reproduce", command));
-    screen.verbatim("recheck", run.recheck());
+    screen.verbatim("recheck", run.recheckCommand());
     RunDirectory directory = new RunDirectory(finished.directory());
     if (CycleDiagrams.hasDiagrams(results)) {
       screen.verbatim("diagrams", ShellCommand.portablePath(directory.cycles()));
@@ -105,17 +105,18 @@ final class FinalScreen {
    */
   private List<String> reproduceCommands() {
     Path scenario = new RunDirectory(finished.directory()).scenarioYaml();
-    return Files.exists(scenario) && run.again().stream().allMatch(RUN_COMMAND.asMatchPredicate())
+    return Files.exists(scenario)
+            && run.reproduceCommands().stream().allMatch(RUN_COMMAND.asMatchPredicate())
         ? List.of(ShellCommand.of(List.of("run", "-f", ShellCommand.portablePath(scenario))))
-        : run.again();
+        : run.reproduceCommands();
   }
 
   private String describeChecks() {
     if (results.stream().anyMatch(result -> result.checker().equals(LINEARIZABLE))) {
       return "the history of %s on %s is linearizable"
           .formatted(
-              NumberText.count(run.operations().total(), "operation"),
-              NumberText.count(run.keys(), "key"));
+              NumberText.count(run.measurements().operations().total(), "operation"),
+              NumberText.count(run.measurements().keys(), "key"));
     }
     return results.stream().map(CheckResult::summary).findFirst().orElse("nothing was checked");
   }
@@ -192,7 +193,7 @@ final class FinalScreen {
           "evidence",
           NumberText.count(shown)
               + " of "
-              + NumberText.count(run.operations().total(), "operation")
+              + NumberText.count(run.measurements().operations().total(), "operation")
               + ":");
     }
     screen.lines(evidence.lines(finding, "in results.json", style.width()));
@@ -253,11 +254,11 @@ final class FinalScreen {
   }
 
   private void addStatistics() {
-    Integer changes = run.leaderChanges();
+    Integer changes = run.measurements().leaderChanges();
     screen.lines(
         style.fold(
             ResultScreen.label("operations")
-                + run.operations().format()
+                + run.measurements().operations().format()
                 + (changes == null ? "" : "; " + NumberText.count(changes, "leader change"))));
     RequestRate.of(finished.history())
         .filter(RequestRate::isBelowTarget)
@@ -267,7 +268,7 @@ final class FinalScreen {
                 "%s operations per second instead of %s: clients were waiting for responses"
                     .formatted(
                         NumberText.count(rate.achieved()), NumberText.count(rate.planned()))));
-    Long recovery = run.recoveryNanos();
+    Long recovery = run.measurements().recoveryNanos();
     screen.text(
         "recovery",
         recovery == null
@@ -332,12 +333,12 @@ final class FinalScreen {
 
   private void addNodeData() {
     RunSummary.RetainedData data = run.data();
-    if (data != null && data.leftOutBytes() > 0) {
+    if (data != null && data.deletedBytes() > 0) {
       screen.text(
           "node data",
           "%s kept, %s deleted; use --keep-data to keep all of it"
               .formatted(
-                  NumberText.bytes(data.keptBytes()), NumberText.bytes(data.leftOutBytes())));
+                  NumberText.bytes(data.retainedBytes()), NumberText.bytes(data.deletedBytes())));
     }
   }
 }

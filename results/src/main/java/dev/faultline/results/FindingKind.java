@@ -13,13 +13,16 @@ import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.logs.ExitCause;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.results.compat.LegacyKinds;
+import dev.faultline.results.compat.LegacyReasons;
+import dev.faultline.results.compat.MessageMask;
+import dev.faultline.results.compat.StoredNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -32,20 +35,17 @@ import java.util.stream.Stream;
  *
  * @param violation the checker's word for the anomaly, then optionally a colon and which instance
  *     it is: {@code stale-read}, {@code exited unasked: leader-completeness}
- * @param formerly the violation under which earlier releases reported the same evidence, if that
- *     does not follow from the current one; otherwise empty. It is an alias, and does not affect
- *     equality.
+ * @param legacyViolation the violation under which earlier releases reported the same evidence, if
+ *     that does not follow from the current one; otherwise empty. It is an alias, and does not
+ *     affect equality.
  */
 public record FindingKind(
     String checker,
     String violation,
-    @JsonProperty(isRequired = OptBoolean.FALSE)
+    @JsonProperty(value = StoredNames.LEGACY_VIOLATION, isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        String formerly) {
-
-  /** The part of an invariant violation that describes the particular breach. */
-  private static final Pattern VIOLATION_DETAILS = Pattern.compile(", but .*", Pattern.DOTALL);
+        String legacyViolation) {
 
   /** Checkers whose findings quote the system under test. */
   private static final List<String> QUOTING_CHECKERS =
@@ -60,16 +60,9 @@ public record FindingKind(
       CommandsChecker.Failure.INVALID_HISTORY.word();
   private static final String NOT_RECOVERED = RecoveryChecker.Failure.NOT_RECOVERED.word();
 
-  /** Checkers whose findings carry the name of an assertion, a test command or a rule. */
-  private static final List<String> CHECKERS_WITH_USER_NAMES =
-      List.of(AssertionsChecker.NAME, CommandsChecker.NAME, "rules");
-
   /** The keys that an UNKNOWN result lists because none of their final reads succeeded. */
   private static final Pattern UNREAD_KEYS =
       Pattern.compile("(?<=^no final read) of .*?(?= succeeded)");
-
-  private static final Pattern NUMBER = Pattern.compile("\\d[\\d,.]*( (ns|us|ms|s|min))?");
-  private static final Pattern NAME_OR_VALUE = Pattern.compile("\\b([a-z]#|null\\b)");
 
   /** Also accepts a kind that an earlier release stored, and translates it to the current one. */
   public FindingKind {
@@ -109,7 +102,8 @@ public record FindingKind(
                 Stream.of(of(result)),
                 result.violations().stream().map(finding -> of(result, finding))))
         .forEach(kind ->
-            kinds.merge(kind, kind, (first, next) -> next.formerly.isEmpty() ? next : first));
+            kinds.merge(
+                kind, kind, (first, next) -> next.legacyViolation.isEmpty() ? next : first));
     return List.copyOf(kinds.values());
   }
 
@@ -123,7 +117,7 @@ public record FindingKind(
     String former = finding.about().formerly();
     boolean keepsSymptom = !former.isEmpty() && !former.contains(": ") && !subject.isEmpty();
     return new FindingKind(
-        result.checker(), kind, normalizeMessage(keepsSymptom ? former + ": " + subject : former));
+        result.checker(), kind, MessageMask.apply(keepsSymptom ? former + ": " + subject : former));
   }
 
   /**
@@ -134,25 +128,11 @@ public record FindingKind(
     if (checker.equals("logs") && ExitCause.of(subject) == ExitCause.EXIT_CODE) {
       return subject;
     }
-    if (!hasUserDefinedNames(checker)) {
-      return normalizeMessage(subject);
+    if (!MessageMask.hasUserDefinedNames(checker)) {
+      return MessageMask.apply(subject);
     }
     int nameStart = checker.equals("rules") ? Math.max(0, subject.lastIndexOf(" (")) : 0;
-    return normalizeMessage(subject.substring(0, nameStart)) + subject.substring(nameStart);
-  }
-
-  /** Reports whether the findings of {@code checker} contain names that users chose. */
-  static boolean hasUserDefinedNames(String checker) {
-    return CHECKERS_WITH_USER_NAMES.contains(checker);
-  }
-
-  /**
-   * Normalizes a message by replacing numbers, node and key names, and nulls with {@code #}, and by
-   * dropping everything from ", but " onwards.
-   */
-  public static String normalizeMessage(String message) {
-    Matcher numbers = NUMBER.matcher(VIOLATION_DETAILS.matcher(message).replaceAll(""));
-    return NAME_OR_VALUE.matcher(numbers.replaceAll("#")).replaceAll("#");
+    return MessageMask.apply(subject.substring(0, nameStart)) + subject.substring(nameStart);
   }
 
   /**
@@ -169,7 +149,7 @@ public record FindingKind(
   }
 
   private boolean wasStoredAs(FindingKind other) {
-    return (!formerly.isEmpty() && new FindingKind(checker, formerly).equals(other))
+    return (!legacyViolation.isEmpty() && new FindingKind(checker, legacyViolation).equals(other))
         || (exitCause().isPresent() && broaderViolations().contains(other.violation));
   }
 
@@ -244,8 +224,8 @@ public record FindingKind(
   /** Returns the names under which earlier releases stored this kind. */
   public List<String> legacyViolations() {
     List<String> names = new ArrayList<>(LegacyKinds.legacyNamesOf(checker, violation));
-    if (!formerly.isEmpty()) {
-      FindingKind former = new FindingKind(checker, formerly);
+    if (!legacyViolation.isEmpty()) {
+      FindingKind former = new FindingKind(checker, legacyViolation);
       names.add(former.violation);
       names.addAll(former.legacyViolations());
     }

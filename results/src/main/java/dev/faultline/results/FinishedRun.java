@@ -122,7 +122,7 @@ public record FinishedRun(
     if (reason.contains(AssertionsChecker.MAY_BE_LOST)) {
       return List.of("Correct how the program reports assertions; see docs/how-to/assertions.md.");
     }
-    if (summary.operations().ok() == 0) {
+    if (summary.measurements().operations().ok() == 0) {
       return List.of("No operation succeeded. Check the errors in the report.");
     }
     OutcomeCounts writes = OutcomeCounts.ofWrites(history, 0, history.size());

@@ -15,6 +15,8 @@ import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.results.text.ControlCharacters;
 import java.io.IOException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.lang.reflect.Executable;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -54,6 +56,13 @@ import tools.jackson.databind.module.SimpleModule;
  * OptBoolean.FALSE)}, and are read as null.
  */
 public final class JsonFiles {
+
+  /**
+   * Marks a record that has unwrapped components and writes all its members. Jackson ignores
+   * unknown members of such a record, so they are checked separately.
+   */
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface Flattened {}
 
   /** The version member alone, which is read first to check compatibility. */
   private record Versioned(int version) {}
@@ -236,12 +245,30 @@ public final class JsonFiles {
                     + " Use the release that wrote it.")
                 .formatted(file, found, version));
       }
-      return STRICT.readValue(bytes, type);
+      T value = STRICT.readValue(bytes, type);
+      if (type.isAnnotationPresent(Flattened.class)) {
+        rejectUnknownMembers(bytes, value);
+      }
+      return value;
     } catch (JacksonException e) {
       TokenStreamLocation location = locate(bytes, e);
       int line = Math.max(location.getLineNr(), 1);
       int column = Math.max(location.getColumnNr(), 1);
       throw new StoredResultsException(file + ":" + line + ":" + column + ": " + explain(e), e);
+    }
+  }
+
+  private static void rejectUnknownMembers(byte[] bytes, Object value) {
+    List<Object> known = List.copyOf(STRICT.valueToTree(value).propertyNames());
+    try (JsonParser in = LENIENT.createParser(bytes)) {
+      in.nextToken();
+      for (String name = in.nextName(); name != null; name = in.nextName()) {
+        if (!known.contains(name)) {
+          throw UnrecognizedPropertyException.from(in, value, name, known);
+        }
+        in.nextToken();
+        in.skipChildren();
+      }
     }
   }
 

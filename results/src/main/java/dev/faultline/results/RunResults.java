@@ -7,6 +7,7 @@ import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.results.compat.StoredNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,7 +75,12 @@ public record RunResults(
    * @param definite whether the error proves that the operation had no effect
    */
   public record ErrorRow(
-      String status, String text, boolean unsentOnly, String code, boolean definite, String why) {}
+      String status,
+      String text,
+      boolean unsentOnly,
+      String code,
+      boolean definite,
+      @JsonProperty(value = StoredNames.RATIONALE, required = true) String rationale) {}
 
   public static RunResults of(List<CheckResult> results, List<ErrorRow> errorTable) {
     return new RunResults(VERSION, results.stream().map(Check::of).toList(), errorTable, null);

@@ -5,11 +5,13 @@ import static java.util.stream.Collectors.joining;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.results.compat.StoredNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -27,53 +29,74 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seed the run's seed in command-line form, such as {@code 0x2a}
  * @param durationNanos the run's duration, including checking
- * @param system the system under test
- * @param systemVersion its version, such as {@code 3.5.16}; null if unknown
- * @param cluster the kind of cluster, such as {@code process} or {@code docker}; null if unknown
- * @param links how network faults were injected, such as {@code proxies} or {@code packets}; null
- *     if unknown
  * @param verdict {@code VALID}, {@code INVALID} or {@code UNKNOWN}
  * @param reason why the run is UNKNOWN or, for INVALID, what happened; null for VALID
- * @param keys the number of keys that its operations accessed
- * @param leaderChanges the number of leader changes; null if no node could be queried
- * @param recoveryNanos the time from healing the last fault to the observed recovery; null if none
- *     was observed
  * @param availability statistics for each kind of fault, in the order of {@code faults}
  * @param clock a simultaneous reading of the wall clock and the run's clock, which relates the
  *     history to the nodes' logs; null if it was not recorded
  * @param data how much of the nodes' data was kept; null if none was to be kept
  */
+@JsonFiles.Flattened
 public record RunSummary(
     int version,
     String name,
     String seed,
-    String faultline,
+    @JsonProperty(value = StoredNames.FAULTLINE_VERSION, required = true) String faultlineVersion,
     Instant started,
     long durationNanos,
-    String system,
-    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String systemVersion,
-    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String cluster,
-    @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String links,
-    @Nullable String deviation,
-    List<String> nodes,
+    @JsonUnwrapped Deployment deployment,
     String workload,
     List<String> faults,
     String verdict,
     @Nullable String reason,
     int exitCode,
-    OutcomeCounts operations,
-    long keys,
-    @Nullable Integer leaderChanges,
-    @Nullable Long recoveryNanos,
+    @JsonUnwrapped Measurements measurements,
     HarnessHealth harness,
-    List<String> again,
-    String recheck,
+    @JsonProperty(value = StoredNames.REPRODUCE_COMMANDS, required = true)
+        List<String> reproduceCommands,
+    @JsonProperty(value = StoredNames.RECHECK_COMMAND, required = true) String recheckCommand,
     List<FaultAvailability> availability,
     @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable WallClockAnchor clock,
     @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable RetainedData data) {
 
   /** The version of the format that this class reads and writes. */
   public static final int VERSION = 1;
+
+  /**
+   * The system under test, and the cluster on which it ran.
+   *
+   * @param system the system under test
+   * @param systemVersion its version, such as {@code 3.5.16}; null if unknown
+   * @param cluster the kind of cluster, such as {@code process} or {@code docker}; null if unknown
+   * @param links how network faults were injected, such as {@code proxies} or {@code packets}; null
+   *     if unknown
+   */
+  public record Deployment(
+      String system,
+      @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String systemVersion,
+      @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String cluster,
+      @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String links,
+      @Nullable String deviation,
+      List<String> nodes) {
+
+    public Deployment {
+      nodes = List.copyOf(nodes);
+    }
+  }
+
+  /**
+   * What the clients and probes counted and timed.
+   *
+   * @param keys the number of keys that its operations accessed
+   * @param leaderChanges the number of leader changes; null if no node could be queried
+   * @param recoveryNanos the time from healing the last fault to the observed recovery; null if
+   *     none was observed
+   */
+  public record Measurements(
+      OutcomeCounts operations,
+      long keys,
+      @Nullable Integer leaderChanges,
+      @Nullable Long recoveryNanos) {}
 
   /**
    * Measures how responsive the harness itself was, so that an overloaded harness is not mistaken
@@ -120,14 +143,15 @@ public record RunSummary(
   /**
    * How much of the nodes' data directories was kept.
    *
-   * @param leftOutBytes how much was deleted because it exceeded the default size limit
+   * @param deletedBytes how much was deleted because it exceeded the default size limit
    */
-  public record RetainedData(long keptBytes, long leftOutBytes) {}
+  public record RetainedData(
+      @JsonProperty(value = StoredNames.RETAINED_BYTES, required = true) long retainedBytes,
+      @JsonProperty(value = StoredNames.DELETED_BYTES, required = true) long deletedBytes) {}
 
   public RunSummary {
-    nodes = List.copyOf(nodes);
     faults = List.copyOf(faults);
-    again = List.copyOf(again);
+    reproduceCommands = List.copyOf(reproduceCommands);
     availability = List.copyOf(availability);
   }
 
@@ -135,7 +159,7 @@ public record RunSummary(
    * Returns a summary for a history that Faultline did not record. Most of its fields are empty.
    */
   public static RunSummary ofForeignHistory(
-      String name, List<String> nodes, History history, Verdict verdict, String recheck) {
+      String name, List<String> nodes, History history, Verdict verdict, String recheckCommand) {
     return new RunSummary(
         VERSION,
         name,
@@ -143,24 +167,16 @@ public record RunSummary(
         "",
         Instant.EPOCH,
         0,
-        "",
-        null,
-        null,
-        null,
-        null,
-        nodes,
+        new Deployment("", null, null, null, null, nodes),
         "",
         List.of(),
         verdict.word(),
         null,
         0,
-        OutcomeCounts.of(history),
-        history.keyCount() - 1L,
-        null,
-        null,
+        new Measurements(OutcomeCounts.of(history), history.keyCount() - 1L, null, null),
         new HarnessHealth(0, 0, 0),
         List.of(),
-        recheck,
+        recheckCommand,
         List.of(),
         null,
         null);
@@ -171,18 +187,19 @@ public record RunSummary(
    */
   @JsonIgnore // Derived from the stored members.
   public boolean isSimulated() {
-    return "simulated".equals(cluster);
+    return "simulated".equals(deployment.cluster());
   }
 
   /** Describes the system, its version and how it ran: {@code etcd 3.5.16, docker, packets}. */
   public String describeSystem() {
-    return describeSystemAs(system);
+    return describeSystemAs(deployment.system());
   }
 
   /** Like {@link #describeSystem}, but with a different name for the system. */
   public String describeSystemAs(String name) {
-    String nameAndVersion = systemVersion == null ? name : name + " " + systemVersion;
-    return Stream.of(nameAndVersion, cluster, links)
+    String nameAndVersion =
+        deployment.systemVersion() == null ? name : name + " " + deployment.systemVersion();
+    return Stream.of(nameAndVersion, deployment.cluster(), deployment.links())
         .filter(Objects::nonNull)
         .distinct() // In a simulation, both the cluster and the links are "simulated".
         .collect(joining(", "));

@@ -1,11 +1,13 @@
 package dev.faultline.results;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.results.compat.StoredNames;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +20,14 @@ import java.util.stream.Stream;
  *
  * @param conclusive the number of runs in which every check had evidence
  * @param faults the kinds of fault that took effect in those runs
- * @param weak the number of runs that tested too little
+ * @param inconclusive the number of runs that tested too little
  * @param reason why the first of those was inconclusive; empty if there is none
  */
-public record SeriesEvidence(long conclusive, List<String> faults, long weak, String reason) {
+public record SeriesEvidence(
+    long conclusive,
+    List<String> faults,
+    @JsonProperty(value = StoredNames.INCONCLUSIVE, required = true) long inconclusive,
+    String reason) {
 
   public static final SeriesEvidence NONE = new SeriesEvidence(0, List.of(), 0, "");
 
@@ -54,7 +60,7 @@ public record SeriesEvidence(long conclusive, List<String> faults, long weak, St
     return new SeriesEvidence(
         conclusive + other.conclusive,
         Stream.concat(faults.stream(), other.faults.stream()).distinct().sorted().toList(),
-        weak + other.weak,
+        inconclusive + other.inconclusive,
         reason.isEmpty() ? other.reason : reason);
   }
 
@@ -62,7 +68,7 @@ public record SeriesEvidence(long conclusive, List<String> faults, long weak, St
   public Optional<String> describeGap(List<String> requestedFaults) {
     if (conclusive == 0) {
       return Optional.of(
-          weak == 0
+          inconclusive == 0
               ? "no run finished in time; raise the limit, for example with --time-limit 10m"
               : "no run was conclusive: " + reason);
     }

@@ -48,11 +48,13 @@ public record TestCase(
   static TestCase of(FinishedRun run) {
     RunSummary summary = run.summary();
     Map<String, String> properties = new LinkedHashMap<>(Map.of("seed", summary.seed()));
-    summary.again().stream().findFirst().ifPresent(command -> properties.put("again", command));
-    properties.put("recheck", summary.recheck());
+    summary.reproduceCommands().stream()
+        .findFirst()
+        .ifPresent(command -> properties.put("again", command));
+    properties.put("recheck", summary.recheckCommand());
     properties.put("directory", ShellCommand.portablePath(run.directory()));
     return new TestCase(
-        "faultline." + summary.system() + "." + summary.workload(),
+        "faultline." + summary.deployment().system() + "." + summary.workload(),
         run.testName(),
         summary.started(),
         summary.durationNanos(),

@@ -9,6 +9,8 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.logs.LogsChecker.LogAnomaly;
+import dev.faultline.results.compat.LegacyReasons;
+import dev.faultline.results.compat.MessageMask;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -213,7 +215,7 @@ class FindingKindTest {
     CheckResult result =
         new CheckResult("any", Verdict.unknown(today), today, List.of(), NO_DETAILS, 0, 0);
     assertThat(FindingKind.of(result))
-        .isEqualTo(new FindingKind("any", FindingKind.normalizeMessage(earlier)));
+        .isEqualTo(new FindingKind("any", MessageMask.apply(earlier)));
   }
 
   @Test

@@ -100,21 +100,14 @@ public final class Runs {
         "0.1.0",
         Instant.parse("2026-11-23T02:14:07Z"),
         63_500_000_000L,
-        "raft",
-        null,
-        null,
-        null,
-        null,
-        List.of("n1", "n2", "n3", "n4", "n5"),
+        new RunSummary.Deployment(
+            "raft", null, null, null, null, List.of("n1", "n2", "n3", "n4", "n5")),
         "register",
         List.of("partition", "kill", "pause"),
         verdict,
         reason,
         exitCode,
-        new OutcomeCounts(23_804, 96, 218),
-        312,
-        5,
-        1_900_000_000L,
+        new RunSummary.Measurements(new OutcomeCounts(23_804, 96, 218), 312, 5, 1_900_000_000L),
         new HarnessHealth(400_000, 12_000_000, 9_000_000),
         List.of("./faultline run -f register.yaml --seed 0x9e3779b97f4a7c15"),
         "./faultline analyze results/runs/2026-11-23T02-14-07Z-register",
@@ -160,20 +153,27 @@ public final class Runs {
     for (int i = 0; i < changes.length; i += 2) {
       changed.put(String.valueOf(changes[i]), changes[i + 1]);
     }
-    RecordComponent[] components = RunSummary.class.getRecordComponents();
+    RunSummary copy = (RunSummary) copy(run, changed);
+    assertThat(changed).as("unknown components").isEmpty();
+    return copy;
+  }
+
+  /** Copies a record and its unwrapped parts, and removes the changes that it has applied. */
+  private static Object copy(Object original, Map<String, @Nullable Object> changes) {
+    RecordComponent[] components = original.getClass().getRecordComponents();
     Class<?>[] types = new Class<?>[components.length];
     @Nullable Object[] values = new @Nullable Object[components.length];
     try {
       for (int i = 0; i < components.length; i++) {
         String name = components[i].getName();
         types[i] = components[i].getType();
-        values[i] =
-            changed.containsKey(name)
-                ? changed.remove(name)
-                : components[i].getAccessor().invoke(run);
+        Object value = components[i].getAccessor().invoke(original);
+        if (value instanceof RunSummary.Deployment || value instanceof RunSummary.Measurements) {
+          value = copy(value, changes);
+        }
+        values[i] = changes.containsKey(name) ? changes.remove(name) : value;
       }
-      assertThat(changed).as("components that there are not").isEmpty();
-      return RunSummary.class.getDeclaredConstructor(types).newInstance(values);
+      return original.getClass().getDeclaredConstructor(types).newInstance(values);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }

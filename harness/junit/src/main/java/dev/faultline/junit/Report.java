@@ -60,7 +60,8 @@ public final class Report {
    * recover.
    */
   public Optional<Duration> recovery() {
-    return Optional.ofNullable(run().summary().recoveryNanos()).map(Duration::ofNanos);
+    return Optional.ofNullable(run().summary().measurements().recoveryNanos())
+        .map(Duration::ofNanos);
   }
 
   /** Returns the seed from which the run's random choices derived. */

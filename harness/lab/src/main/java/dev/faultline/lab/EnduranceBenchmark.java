@@ -14,7 +14,7 @@ import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.revisions.RevisionOperation;
-import dev.faultline.workloads.revisions.RevisionOperation.Follow;
+import dev.faultline.workloads.revisions.RevisionOperation.TimedWatch;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -133,7 +133,8 @@ final class EnduranceBenchmark extends LabCommand {
           invoke(client, new RevisionOperation.Register(instance, number, TTL_SECONDS));
       successes += countIfOk(registered);
       if (revision > 0) {
-        successes += countIfOk(invoke(client, new Follow("k", revision, true, 1, TIMEOUT, true)));
+        successes +=
+            countIfOk(invoke(client, new TimedWatch("k", revision, true, 1, TIMEOUT, true)));
       }
       long lease = RevisionOperation.metaLong(registered, RevisionOperation.LEASE);
       if (number % 2 == 0 && lease != 0) {

@@ -142,7 +142,7 @@ public final class CampaignPlan {
     plan.inspectImages();
     plan.cells.sort(
         Comparator.comparingInt(CampaignCell::repetition)
-            .thenComparing(cell -> plan.positions.getOrDefault(cell.place(), 0))
+            .thenComparing(cell -> plan.positions.getOrDefault(cell.configuration(), 0))
             .thenComparing(
                 cell -> !cell.options().containsKey(UpgradeSettings.UPGRADE_TO.storedName())));
     if (plan.cells.isEmpty() && plan.firstSkipError != null) {
@@ -159,11 +159,15 @@ public final class CampaignPlan {
     awaitingImageInspection.replaceAll(
         (unused, scenario) -> scenario.withInspectedImages(new ServiceImages()));
     cells.replaceAll(cell -> {
-      Scenario inspected = awaitingImageInspection.get(cell.place());
+      Scenario inspected = awaitingImageInspection.get(cell.configuration());
       return inspected == null
           ? cell
           : cell(
-              cell.place(), cell.repetition(), Seed.parse(cell.seed()), inspected, cell.options());
+              cell.configuration(),
+              cell.repetition(),
+              Seed.parse(cell.seed()),
+              inspected,
+              cell.options());
     });
   }
 
@@ -353,7 +357,7 @@ public final class CampaignPlan {
           }
         }
       } catch (EnvironmentException e) {
-        cells.removeIf(cell -> cell.place().equals(configuration));
+        cells.removeIf(cell -> cell.configuration().equals(configuration));
         awaitingImageInspection.remove(configuration);
         skip(configuration, e.what(), new UserError(e));
       }

@@ -199,7 +199,7 @@ public final class CampaignRunner {
                 RunSeries.replacementSeed(
                     Seed.parse(cell.seed()),
                     ExitCode.ofStatus(run.exitCode()),
-                    cell.replaced().size()));
+                    cell.replacedAttempts().size()));
     return next.isEmpty()
         ? outcome.map(cell::with)
         : runUntilConclusive(

@@ -56,10 +56,10 @@ public final class Resumption {
     }
     if (before == null
         ? !options(stored).equals(options(planned))
-        : !before.runs().equals(now.runs())) {
+        : !before.configurationChecksum().equals(now.configurationChecksum())) {
       return Optional.of("other configurations or options");
     }
-    return before == null || before.build().equals(now.build())
+    return before == null || before.buildChecksum().equals(now.buildChecksum())
         ? Optional.empty()
         : Optional.of("another build");
   }

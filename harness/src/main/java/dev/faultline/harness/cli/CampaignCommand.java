@@ -231,10 +231,11 @@ final class CampaignCommand extends FaultlineCommand {
       budget = Optional.of(maxDuration);
       cells =
           CampaignTime.shortenToFit(
-              cells, maxDuration.multipliedBy((long) selectedShard.of() * parallelism));
+              cells, maxDuration.multipliedBy((long) selectedShard.shardCount() * parallelism));
     }
     Duration needed =
-        CampaignTime.estimateFirstRound(cells).dividedBy((long) selectedShard.of() * parallelism);
+        CampaignTime.estimateFirstRound(cells)
+            .dividedBy((long) selectedShard.shardCount() * parallelism);
     if (budget.filter(limit -> limit.compareTo(needed) < 0).isPresent()) {
       screen.note(
           "one run of each configuration takes about %s, more than the time limit; the campaign cannot pass unless all of them run"

@@ -47,7 +47,7 @@ final class CampaignMergeCommand extends FaultlineCommand {
     ShardOptions.reportMixedBuilds(
         shards.stream()
             .flatMap(shard -> Stream.ofNullable(shard.campaign().inputs()))
-            .map(Campaign.Inputs::build),
+            .map(Campaign.Inputs::buildChecksum),
         screen);
     ShardOptions.reportMissing(merge.missingShards(), screen);
     CampaignComparison comparison =

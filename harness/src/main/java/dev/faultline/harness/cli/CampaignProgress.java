@@ -85,9 +85,9 @@ final class CampaignProgress implements CampaignRunner.Listener {
 
   @Override
   public void runEnded(CampaignCell cell, Campaign soFar) throws IOException {
-    cell.replaced()
+    cell.replacedAttempts()
         .forEach(attempt ->
-            screen.progress("    UNKNOWN, replaced with another seed  " + attempt.sentence()));
+            screen.progress("    UNKNOWN, replaced with another seed  " + attempt.headline()));
     RunOutcome outcome = Objects.requireNonNull(cell.outcome());
     screen.progress(
         "    "
@@ -95,7 +95,7 @@ final class CampaignProgress implements CampaignRunner.Listener {
             + outcome.verdict()
             + (soFar.accepts(cell) ? ", accepted" : "")
             + "  "
-            + outcome.sentence());
+            + outcome.headline());
     long now = System.nanoTime();
     if (now - lastReportNanos >= REPORT_INTERVAL_NANOS) {
       lastReportNanos = now;

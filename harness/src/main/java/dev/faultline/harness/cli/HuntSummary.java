@@ -171,9 +171,9 @@ record HuntSummary(
         .forEach((assertion, closest) ->
             lines.add("closest approach to '" + assertion + "': " + closest));
     lines.add(HuntScreen.progressLine(totals));
-    if (isDetailed && record.evidence().weak() > 0) {
+    if (isDetailed && record.evidence().inconclusive() > 0) {
       lines.add(
-          NumberText.count(record.evidence().weak(), "run")
+          NumberText.count(record.evidence().inconclusive(), "run")
               + " did not count: a fault had no effect, or too little succeeded");
     }
     lines.add(

@@ -119,7 +119,9 @@ public final class Explainer {
     try {
       replay = replay(finding, violation, replayLogs);
       Path source = replay.isPresent() ? replayLogs : report.directory().logs();
-      logs = new LogAnalysis(source, replay.isPresent(), summary.nodes(), clock, violation.nanos());
+      logs =
+          new LogAnalysis(
+              source, replay.isPresent(), summary.deployment().nodes(), clock, violation.nanos());
     } finally {
       FileTree.delete(replayLogs);
     }
@@ -128,7 +130,8 @@ public final class Explainer {
     List<Explanation.Stack> callTrees = List.of();
     List<String> exported = new ArrayList<>();
     if (replay.isPresent()) {
-      trace = Optional.of(export(replay.get(), files, summary.nodes(), clock, exported));
+      trace =
+          Optional.of(export(replay.get(), files, summary.deployment().nodes(), clock, exported));
       callTrees = callTrees(replay.get(), trace.get());
       experiments = Optional.of(experiment(replay.get(), matcher, logs));
     }

@@ -104,7 +104,7 @@ public final class Corpus {
    */
   public static long next(long number, Shard shard) {
     long block = number / BLOCK_SIZE;
-    long blocksToSkip = Math.floorMod(shard.number() - 1 - block, shard.of());
+    long blocksToSkip = Math.floorMod(shard.number() - 1 - block, shard.shardCount());
     return blocksToSkip == 0 ? number + 1 : (block + blocksToSkip) * BLOCK_SIZE + 1;
   }
 

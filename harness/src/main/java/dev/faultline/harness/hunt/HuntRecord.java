@@ -44,7 +44,7 @@ public final class HuntRecord {
    * @param simulatedMillis the total simulated time
    * @param invalidRuns the number of runs with a violation that is not accepted
    * @param unknownRuns the number of runs with an unknown verdict, other than {@linkplain
-   *     SeriesEvidence#weak weak} ones
+   *     SeriesEvidence#inconclusive inconclusive} ones
    */
   public record Totals(
       @JsonProperty("huntedMillis") long elapsedMillis,

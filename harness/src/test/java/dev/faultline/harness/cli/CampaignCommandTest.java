@@ -74,7 +74,7 @@ class CampaignCommandTest {
       CampaignCell other = merged.campaign().cells().get(i);
       assertThat(other.seed()).isEqualTo(one.seed());
       assertThat(other.options()).isEqualTo(one.options());
-      assertThat(outcome(other).sentence()).isEqualTo(outcome(one).sentence());
+      assertThat(outcome(other).headline()).isEqualTo(outcome(one).headline());
       assertThat(outcome(other).operations()).isEqualTo(outcome(one).operations());
       assertThat(history(merged, other)).hasSameTextualContentAs(history(whole, one));
     }
@@ -157,7 +157,7 @@ class CampaignCommandTest {
             whole.version(),
             whole.name(),
             whole.seed(),
-            whole.faultline(),
+            whole.faultlineVersion(),
             whole.label(),
             whole.started(),
             null,
@@ -176,7 +176,7 @@ class CampaignCommandTest {
     for (int i = 0; i < 8; i++) {
       RunOutcome before = outcome(whole.cells().get(i));
       RunOutcome after = outcome(resumed.campaign().cells().get(i));
-      assertThat(after.sentence()).isEqualTo(before.sentence());
+      assertThat(after.headline()).isEqualTo(before.headline());
       assertThat(after.started().equals(before.started())).isEqualTo(i != 3);
     }
   }

@@ -53,7 +53,7 @@ class DescribedSystemIT {
         new Program("etcd", "").onPath().isPresent(), "there is no program etcd on the path");
     Ran ran = runUntilKnown("--system", ETCD.toString(), "--nodes", "3", "--duration", "5s");
     assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
-    assertThat(latest().system()).isEqualTo("etcd-described");
+    assertThat(latest().deployment().system()).isEqualTo("etcd-described");
   }
 
   @Test
@@ -72,7 +72,7 @@ class DescribedSystemIT {
             "--faults",
             "partition");
     assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
-    assertThat(latest().system()).isEqualTo("etcd-described");
+    assertThat(latest().deployment().system()).isEqualTo("etcd-described");
   }
 
   @Test
@@ -91,17 +91,17 @@ class DescribedSystemIT {
     Ran ran = runUntilKnown("-f", scenario.toString());
     assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
     RunSummary summary = latest();
-    assertThat(summary.system()).isEqualTo("raft-described");
-    assertThat(summary.leaderChanges()).isNull();
-    assertThat(summary.recoveryNanos()).isPositive();
-    assertThat(summary.again().getFirst())
+    assertThat(summary.deployment().system()).isEqualTo("raft-described");
+    assertThat(summary.measurements().leaderChanges()).isNull();
+    assertThat(summary.measurements().recoveryNanos()).isPositive();
+    assertThat(summary.reproduceCommands().getFirst())
         .contains("-f " + directory.resolve("runs"))
         .endsWith("scenario.yaml");
 
     RunDirectory kept = RunDirectory.open(directory.resolve("runs").resolve("latest"));
     Ran analyzed = run("analyze", kept.path().toString());
     assertThat(analyzed.status()).as(analyzed.out() + analyzed.err()).isZero();
-    assertThat(RunSummary.read(kept.runJson()).system()).isEqualTo("raft-described");
+    assertThat(RunSummary.read(kept.runJson()).deployment().system()).isEqualTo("raft-described");
 
     Ran fromTheRun =
         runUntilKnown("-f", kept.scenarioYaml().toString(), "--duration", "3s", "--faults", "none");
@@ -126,7 +126,8 @@ class DescribedSystemIT {
             "--faults",
             "none");
     assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
-    assertThat(latest().again().getFirst()).contains("--plugin " + jar, "--system plugged-raft");
+    assertThat(latest().reproduceCommands().getFirst())
+        .contains("--plugin " + jar, "--system plugged-raft");
   }
 
   @Test

@@ -90,7 +90,8 @@ class HuntCommandTest {
     assertThat(regressions).doesNotExist(); // A known bug is none of the system's.
     Files.writeString(
         regressions,
-        RunSummary.read(directory.resolve("latest/run.json")).again().getFirst() + "  # known\n");
+        RunSummary.read(directory.resolve("latest/run.json")).reproduceCommands().getFirst()
+            + "  # known\n");
 
     Ran again = hunt("--until-found", "--threads", "1");
     assertThat(again.status()).isEqualTo(1);

@@ -35,8 +35,8 @@ class RunIT {
     assertThat(ran.err()).contains("seed: '0x");
     RunDirectory kept = RunDirectory.open(directory.resolve("latest"));
     RunSummary summary = RunSummary.read(kept.runJson());
-    assertThat(summary.operations().ok()).isPositive();
-    assertThat(summary.recoveryNanos()).isPositive();
+    assertThat(summary.measurements().operations().ok()).isPositive();
+    assertThat(summary.measurements().recoveryNanos()).isPositive();
     assertThat(summary.faults()).containsExactlyInAnyOrder("partition", "kill", "pause");
     assertThat(
             Stream.of(

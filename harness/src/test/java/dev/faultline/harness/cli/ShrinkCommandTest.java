@@ -58,7 +58,7 @@ class ShrinkCommandTest {
     assertThat(shrunk.out())
         .contains("  reproduce  ./faultline run -f " + small.scenarioYaml() + "\n");
     assertThat(shrunk.err()).doesNotContain("replay differs");
-    String command = RunSummary.read(small.runJson()).again().getFirst();
+    String command = RunSummary.read(small.runJson()).reproduceCommands().getFirst();
     assertThat(command).contains(" --plan '{").doesNotContain(directory.toString());
     List<String> words = new ArrayList<>();
     Matcher word = Pattern.compile("'([^']*)'|(\\S+)").matcher(command);

@@ -93,7 +93,8 @@ class UntestedBuildTest {
     assertThat(overridden.err())
         .containsIgnoringWhitespaces(
             "'hosts' is ignored", "'txn-length' is ignored", "does not have thread-stalls");
-    assertThat(last().campaign().outcomes().getFirst().again()).doesNotContain("--hosts");
+    assertThat(last().campaign().outcomes().getFirst().reproduceCommand())
+        .doesNotContain("--hosts");
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.faultline.results.ExitCode;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.campaign.CampaignFinding.Identity;
+import dev.faultline.results.compat.StoredNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -41,7 +42,7 @@ public record Campaign(
     int version,
     String name,
     @Nullable String seed,
-    String faultline,
+    @JsonProperty(value = StoredNames.FAULTLINE_VERSION, required = true) String faultlineVersion,
     @Nullable String label,
     Instant started,
     @Nullable Instant ended,
@@ -62,10 +63,14 @@ public record Campaign(
   /**
    * Checksums of what a campaign tests.
    *
-   * @param runs of its configurations and their options, before a time limit shortened them
-   * @param build of the programs and images
+   * @param configurationChecksum of its configurations and their options, before a time limit
+   *     shortened them
+   * @param buildChecksum of the programs and images
    */
-  public record Inputs(String runs, String build) {}
+  public record Inputs(
+      @JsonProperty(value = StoredNames.CONFIGURATION_CHECKSUM, required = true)
+          String configurationChecksum,
+      @JsonProperty(value = StoredNames.BUILD_CHECKSUM, required = true) String buildChecksum) {}
 
   /** The version of the format that this class reads and writes. */
   public static final int VERSION = 1;
@@ -123,7 +128,7 @@ public record Campaign(
         version,
         name,
         seed,
-        faultline,
+        faultlineVersion,
         label,
         started,
         end,
@@ -163,10 +168,10 @@ public record Campaign(
   /** Returns the configurations of this shard that have had no run. */
   List<String> untestedConfigurations() {
     Set<String> untested = new LinkedHashSet<>();
-    shardCells().forEach(cell -> untested.add(cell.place()));
+    shardCells().forEach(cell -> untested.add(cell.configuration()));
     cells.stream()
         .filter(cell -> cell.outcome() != null)
-        .map(CampaignCell::place)
+        .map(CampaignCell::configuration)
         .forEach(untested::remove);
     return List.copyOf(untested);
   }
@@ -181,7 +186,7 @@ public record Campaign(
           && outcome != null
           && outcome.evidence() != null
           && (outcome.passed() || accepts(cell))) {
-        tested.merge(cell.place(), outcome.evidence(), SeriesEvidence::merge);
+        tested.merge(cell.configuration(), outcome.evidence(), SeriesEvidence::merge);
       }
     }
     // A conclusive run has had every fault of its configuration.

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.campaign.CampaignFinding.Identity;
+import dev.faultline.results.compat.StoredNames;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * One run of a campaign: a configuration in its matrix, with one seed. Immutable.
  *
- * @param place the configuration's descriptive name, which is stable across campaigns
+ * @param configuration the configuration's descriptive name, which is stable across campaigns
  * @param repetition the number of this run within the configuration, from 1
  * @param options the scenario, as command-line options without the leading dashes
  * @param expectedNanos the estimated duration, which is used to balance shards
- * @param replaced the inconclusive attempts with other seeds that preceded the outcome
+ * @param replacedAttempts the inconclusive attempts with other seeds that preceded the outcome
  */
 public record CampaignCell(
-    String place,
+    @JsonProperty(value = StoredNames.CONFIGURATION, required = true) String configuration,
     int repetition,
     String seed,
     Map<String, String> options,
@@ -39,20 +40,20 @@ public record CampaignCell(
     List<String> faults,
     long expectedNanos,
     @Nullable RunOutcome outcome,
-    @JsonProperty(isRequired = OptBoolean.FALSE)
+    @JsonProperty(value = StoredNames.REPLACED_ATTEMPTS, isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(Include.NON_EMPTY)
-        List<RunOutcome> replaced) {
+        List<RunOutcome> replacedAttempts) {
 
   public CampaignCell {
     options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
     faults = List.copyOf(faults);
-    replaced = List.copyOf(replaced);
+    replacedAttempts = List.copyOf(replacedAttempts);
   }
 
   /** Returns a name that is unique within the campaign. */
   public String name() {
-    return place + "-" + repetition;
+    return configuration + "-" + repetition;
   }
 
   public String describeSystem() {
@@ -76,10 +77,10 @@ public record CampaignCell(
    * Returns a copy that is to run with {@code nextSeed}, because {@code attempt} proved nothing.
    */
   public CampaignCell withRetry(RunOutcome attempt, String nextSeed) {
-    List<RunOutcome> attempts = new ArrayList<>(replaced);
+    List<RunOutcome> attempts = new ArrayList<>(replacedAttempts);
     attempts.add(attempt);
     return new CampaignCell(
-        place,
+        configuration,
         repetition,
         nextSeed,
         options,
@@ -96,13 +97,13 @@ public record CampaignCell(
 
   /** Returns the replaced attempts, followed by the outcome if there is one. */
   public List<RunOutcome> attempts() {
-    return Stream.concat(replaced.stream(), Stream.ofNullable(outcome)).toList();
+    return Stream.concat(replacedAttempts.stream(), Stream.ofNullable(outcome)).toList();
   }
 
   private CampaignCell copy(
       Map<String, String> newOptions, long nanos, @Nullable RunOutcome newOutcome) {
     return new CampaignCell(
-        place,
+        configuration,
         repetition,
         seed,
         newOptions,
@@ -114,7 +115,7 @@ public record CampaignCell(
         faults,
         nanos,
         newOutcome,
-        replaced);
+        replacedAttempts);
   }
 
   /**
@@ -123,7 +124,7 @@ public record CampaignCell(
    * it stays the same when {@code --system}, {@code --faults} or {@code --cluster} change.
    */
   boolean hasSameConfiguration(CampaignCell other) {
-    return place.equals(other.place)
+    return configuration.equals(other.configuration)
         && Identity.withoutVersion(describeSystem())
             .equals(Identity.withoutVersion(other.describeSystem()))
         && Objects.equals(options.get("arguments"), other.options.get("arguments"))

@@ -67,7 +67,7 @@ public final class CampaignComparison {
 
   private List<ConfigurationTrend> computeTrends() {
     return current.campaign().shardCells().stream()
-        .collect(groupingBy(CampaignCell::place, LinkedHashMap::new, toList()))
+        .collect(groupingBy(CampaignCell::configuration, LinkedHashMap::new, toList()))
         .entrySet()
         .stream()
         .map(configuration ->
@@ -214,13 +214,14 @@ public final class CampaignComparison {
       return Optional.empty();
     }
     List<String> configurations =
-        failingCells.stream().map(CampaignCell::place).distinct().toList();
+        failingCells.stream().map(CampaignCell::configuration).distinct().toList();
     Predicate<CampaignCell> sameConfiguration =
         cell -> occurrences.stream().anyMatch(run -> run.cell().hasSameConfiguration(cell));
     int totalRuns =
         (int)
             last.campaign().cells().stream()
-                .filter(cell -> cell.outcome() != null && configurations.contains(cell.place()))
+                .filter(
+                    cell -> cell.outcome() != null && configurations.contains(cell.configuration()))
                 .count();
     StoredCampaign first = occurrences.getFirst().stored();
     List<CampaignTotals> totals = totals(sameConfiguration);

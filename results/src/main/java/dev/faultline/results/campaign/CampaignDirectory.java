@@ -33,7 +33,7 @@ public record CampaignDirectory(Path path) {
    */
   public static CampaignDirectory create(Path base, Campaign campaign) throws IOException {
     Shard shard = campaign.shard();
-    String shardSuffix = shard.unsharded() ? "" : "-" + shard.number() + "of" + shard.of();
+    String shardSuffix = shard.unsharded() ? "" : "-" + shard.number() + "of" + shard.shardCount();
     CampaignDirectory directory =
         new CampaignDirectory(
             RunDirectory.createUniqueAsLatest(

@@ -52,7 +52,7 @@ public record CampaignMerge(List<StoredCampaign> parts) {
             Campaign.VERSION,
             first.name(),
             commonValue(Campaign::seed),
-            first.faultline(),
+            first.faultlineVersion(),
             commonValue(Campaign::label),
             parts.stream().map(part -> part.campaign().started()).min(Instant::compareTo).get(),
             ended(),

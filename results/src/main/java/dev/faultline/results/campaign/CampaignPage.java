@@ -142,7 +142,7 @@ final class CampaignPage {
     page.leaf("p", CampaignText.describeHistory(finding));
     reportUrl(comparison, finding.exampleCampaign(), finding.example())
         .ifPresent(link -> page.open("p").link("Open the run's report", link).close());
-    String reproduceCommand = CampaignText.outcome(finding).again();
+    String reproduceCommand = CampaignText.outcome(finding).reproduceCommand();
     if (reproduceCommand != null
         && finding.status().isOpen()
         && finding.otherMainFinding().isEmpty()) {
@@ -234,7 +234,7 @@ final class CampaignPage {
 
   private void configurationRow(ConfigurationTrend trend) {
     CampaignCell first = trend.cells().getFirst();
-    page.open("tr").open("td").leaf("b", first.place());
+    page.open("tr").open("td").leaf("b", first.configuration());
     page.leaf(
         "small",
         "%s, %s, %s, %s, %s"
@@ -272,7 +272,7 @@ final class CampaignPage {
   private void runMarker(CampaignCell cell) {
     Mark mark = Mark.of(campaign, cell);
     RunOutcome outcome = cell.outcome();
-    String summary = outcome == null ? mark.meaning : outcome.sentence();
+    String summary = outcome == null ? mark.meaning : outcome.headline();
     String title = cell.name() + ", seed " + cell.seed() + ": " + summary;
     Optional<String> link = reportUrl(comparison, comparison.current(), cell);
     page.open(link.isPresent() ? "a" : "i", "class", mark.cssClass(), "title", title);
@@ -293,7 +293,7 @@ final class CampaignPage {
                   cell.name(),
                   cell.seed(),
                   outcome == null ? "not run" : outcome.verdict(),
-                  outcome == null ? "" : outcome.sentence());
+                  outcome == null ? "" : outcome.headline());
             })
             .toList());
     if (cells.size() > MAX_RUNS) {

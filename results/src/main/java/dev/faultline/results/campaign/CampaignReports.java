@@ -111,7 +111,8 @@ public final class CampaignReports {
   private static List<String> commands(CampaignFinding finding) {
     List<String> commands = new ArrayList<>();
     if (finding.status().isOpen() && finding.otherMainFinding().isEmpty()) {
-      Optional.ofNullable(CampaignText.outcome(finding).again()).ifPresent(commands::add);
+      Optional.ofNullable(CampaignText.outcome(finding).reproduceCommand())
+          .ifPresent(commands::add);
       finding
           .directory()
           .map(run -> ShellCommand.of(List.of("shrink", ShellCommand.portablePath(run))))
@@ -192,7 +193,7 @@ public final class CampaignReports {
   private static List<String> row(ConfigurationTrend trend) {
     Tally tally = trend.current().tally();
     return List.of(
-        trend.cells().getFirst().place(),
+        trend.cells().getFirst().configuration(),
         tally.passed() + " of " + tally.runs(),
         tally.formatRecovery(),
         trend
@@ -207,9 +208,9 @@ public final class CampaignReports {
     boolean accepted = campaign.accepts(cell);
     Map<String, String> properties = new LinkedHashMap<>(Map.of("seed", cell.seed()));
     StringBuilder text = new StringBuilder("seed ").append(cell.seed()).append('\n');
-    if (outcome != null && outcome.again() != null) {
-      properties.put("again", outcome.again());
-      text.append("reproduce ").append(outcome.again()).append('\n');
+    if (outcome != null && outcome.reproduceCommand() != null) {
+      properties.put("again", outcome.reproduceCommand());
+      text.append("reproduce ").append(outcome.reproduceCommand()).append('\n');
     }
     if (outcome != null && outcome.directory() != null) {
       String directory =
@@ -218,11 +219,12 @@ public final class CampaignReports {
       text.append("directory ").append(directory).append('\n');
     }
     if (outcome != null) {
-      text.append('\n').append(outcome.screen() == null ? outcome.sentence() : outcome.screen());
+      text.append('\n')
+          .append(outcome.terminalOutput() == null ? outcome.headline() : outcome.terminalOutput());
     }
     return new TestCase(
         "faultline." + campaign.name() + "." + cell.system(),
-        cell.place() + " run " + cell.repetition(),
+        cell.configuration() + " run " + cell.repetition(),
         outcome == null ? campaign.started() : outcome.started(),
         outcome == null ? 0 : outcome.durationNanos(),
         outcome == null || accepted
@@ -231,7 +233,7 @@ public final class CampaignReports {
         outcome == null ? "" : outcome.verdict(),
         outcome == null
             ? CampaignText.notStartedReason(campaign)
-            : accepted ? CampaignText.accepted(campaign, cell) : outcome.sentence(),
+            : accepted ? CampaignText.accepted(campaign, cell) : outcome.headline(),
         text.toString(),
         properties);
   }

@@ -1,11 +1,11 @@
 package dev.faultline.results.campaign;
 
 import dev.faultline.results.ExitCode;
-import dev.faultline.results.FindingKind;
 import dev.faultline.results.campaign.CampaignDirectory.StoredCampaign;
 import dev.faultline.results.campaign.CampaignFinding.Identity;
 import dev.faultline.results.campaign.CampaignFinding.Status;
 import dev.faultline.results.campaign.ConfigurationTrend.Tally;
+import dev.faultline.results.compat.MessageMask;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
 import java.time.Instant;
@@ -128,12 +128,12 @@ public final class CampaignText {
   /** Describes the inconclusive runs that were replaced. Returns an empty string if none was. */
   static String describeReplacedRuns(Campaign campaign) {
     List<RunOutcome> replaced =
-        campaign.cells().stream().flatMap(cell -> cell.replaced().stream()).toList();
+        campaign.cells().stream().flatMap(cell -> cell.replacedAttempts().stream()).toList();
     return replaced.isEmpty()
         ? ""
         : NumberText.count(replaced.size(), "inconclusive run")
             + " got another seed; the first: "
-            + replaced.getFirst().sentence();
+            + replaced.getFirst().headline();
   }
 
   /** Returns sentences about the skipped configurations and the replaced runs, for reports. */
@@ -198,11 +198,10 @@ public final class CampaignText {
     Map<String, Integer> reasons = new LinkedHashMap<>();
     campaign.outcomes().stream()
         .filter(outcome -> !outcome.conclusive())
-        .map(RunOutcome::sentence)
+        .map(RunOutcome::headline)
         .forEach(reason ->
             reasons.merge(
-                firstReasons.computeIfAbsent(
-                    FindingKind.normalizeMessage(reason), unused -> reason),
+                firstReasons.computeIfAbsent(MessageMask.apply(reason), unused -> reason),
                 1,
                 Integer::sum));
     return reasons;
@@ -213,7 +212,7 @@ public final class CampaignText {
     return finding
         .otherMainFinding()
         .map(main -> finding.identity().kind().title() + ", in the same run as " + main.shortName())
-        .orElseGet(() -> outcome(finding).sentence());
+        .orElseGet(() -> outcome(finding).headline());
   }
 
   /**
@@ -226,7 +225,7 @@ public final class CampaignText {
         .distinct()
         .collect(
             Collectors.joining(
-                "; ", "accepted (", "): " + Objects.requireNonNull(cell.outcome()).sentence()));
+                "; ", "accepted (", "): " + Objects.requireNonNull(cell.outcome()).headline()));
   }
 
   /**

@@ -15,6 +15,7 @@ import dev.faultline.results.FinishedRun;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.VersionTimeline;
+import dev.faultline.results.compat.StoredNames;
 import dev.faultline.results.text.ScreenStyle;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -34,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * @param kinds the kinds of its findings, the most important first; empty unless it is INVALID
  * @param durationNanos the run's duration, including checking
  * @param directory the run's directory, relative to the campaign's; null if it has none
- * @param again the command that reproduces the run; null if it can only be reproduced from its own
- *     directory
+ * @param reproduceCommand the command that reproduces the run; null if it can only be reproduced
+ *     from its own directory
  * @param assertions for each of the system's own assertions that should be reached in some run,
  *     whether this run reached it
  * @param evidence null if the run was not checked, or an earlier release stored it
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public record RunOutcome(
     String verdict,
     int exitCode,
-    String sentence,
+    @JsonProperty(value = StoredNames.HEADLINE, required = true) String headline,
     List<FindingKind> kinds,
     @Nullable String systemVersion,
     Instant started,
@@ -52,8 +53,10 @@ public record RunOutcome(
     OutcomeCounts operations,
     @Nullable Long recoveryNanos,
     @Nullable String directory,
-    @Nullable String again,
-    @Nullable String screen,
+    @JsonProperty(value = StoredNames.REPRODUCE_COMMAND, required = true)
+        @Nullable String reproduceCommand,
+    @JsonProperty(value = StoredNames.TERMINAL_OUTPUT, required = true)
+        @Nullable String terminalOutput,
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(Include.NON_EMPTY)
@@ -83,11 +86,11 @@ public record RunOutcome(
         summary.exitCode(),
         run.headline(),
         FindingKind.allIn(run.results()),
-        summary.systemVersion(),
+        summary.deployment().systemVersion(),
         summary.started(),
         summary.durationNanos(),
-        summary.operations(),
-        summary.recoveryNanos(),
+        summary.measurements().operations(),
+        summary.measurements().recoveryNanos(),
         relativePath(campaign, run.directory()),
         reproduceCommand,
         summary.exitCode() == 0 ? null : run.screen(ScreenStyle.STORED),
@@ -113,7 +116,7 @@ public record RunOutcome(
    * @param code {@link ExitCode#NOT_READY} if it could not be started
    */
   public static RunOutcome notChecked(
-      ExitCode code, String reason, String screen, Instant started, long durationNanos) {
+      ExitCode code, String reason, String terminalOutput, Instant started, long durationNanos) {
     String verdict = code == ExitCode.NOT_READY ? NOT_STARTED : "UNKNOWN";
     int status = code.status();
     return new RunOutcome(
@@ -128,7 +131,7 @@ public record RunOutcome(
         null,
         null,
         null,
-        screen,
+        terminalOutput,
         Map.of(),
         null,
         null);

@@ -1,6 +1,8 @@
 package dev.faultline.results.campaign;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.faultline.results.StoredResultsException;
+import dev.faultline.results.compat.StoredNames;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,7 +21,8 @@ import java.util.stream.IntStream;
  *
  * @param number the shard's number, from 1
  */
-public record Shard(int number, int of) {
+public record Shard(
+    int number, @JsonProperty(value = StoredNames.SHARD_COUNT, required = true) int shardCount) {
 
   public static final Shard UNSHARDED = new Shard(1, 1);
 
@@ -27,8 +30,8 @@ public record Shard(int number, int of) {
   private static final Pattern FORM = Pattern.compile("(\\d{1,5})/(\\d{1,5})");
 
   public Shard {
-    if (of < 1 || of > MAX_SHARDS || number < 1 || number > of) {
-      throw new IllegalArgumentException("there is no shard " + number + " of " + of);
+    if (shardCount < 1 || shardCount > MAX_SHARDS || number < 1 || number > shardCount) {
+      throw new IllegalArgumentException("there is no shard " + number + " of " + shardCount);
     }
   }
 
@@ -69,12 +72,12 @@ public record Shard(int number, int of) {
   }
 
   public boolean unsharded() {
-    return of == 1;
+    return shardCount == 1;
   }
 
   /** Returns the shards that are missing from {@code present}, which must all belong to one job. */
   public static List<Shard> missing(List<Shard> present) {
-    int count = present.getFirst().of();
+    int count = present.getFirst().shardCount();
     return IntStream.rangeClosed(1, count)
         .mapToObj(number -> new Shard(number, count))
         .filter(shard -> !present.contains(shard))
@@ -98,7 +101,7 @@ public record Shard(int number, int of) {
       Map.Entry<Path, T> next = sorted.get(i);
       Shard first = shard.apply(previous.getValue());
       Shard second = shard.apply(next.getValue());
-      if (first.of() != second.of()
+      if (first.shardCount() != second.shardCount()
           || !compatibilityKey
               .apply(previous.getValue())
               .equals(compatibilityKey.apply(next.getValue()))) {
@@ -123,11 +126,11 @@ public record Shard(int number, int of) {
   Set<String> names(List<CampaignCell> cells) {
     List<CampaignCell> longestFirst = new ArrayList<>(cells);
     longestFirst.sort(Comparator.comparingLong(CampaignCell::expectedNanos).reversed());
-    long[] loads = new long[of];
+    long[] loads = new long[shardCount];
     Set<String> assigned = new HashSet<>();
     for (CampaignCell cell : longestFirst) {
       int leastLoaded = 0;
-      for (int i = 1; i < of; i++) {
+      for (int i = 1; i < shardCount; i++) {
         leastLoaded = loads[i] < loads[leastLoaded] ? i : leastLoaded;
       }
       loads[leastLoaded] += Math.max(1, cell.expectedNanos());
@@ -140,6 +143,6 @@ public record Shard(int number, int of) {
 
   @Override
   public String toString() {
-    return number + "/" + of;
+    return number + "/" + shardCount;
   }
 }

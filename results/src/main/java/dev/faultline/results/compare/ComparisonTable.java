@@ -172,15 +172,15 @@ final class ComparisonTable {
   }
 
   private void simulatedMetrics() {
-    if (!comparison.figures().isEmpty()) {
-      factors("ratio to ", comparison.figures(), metric -> RunMetric.of(metric).label());
+    if (!comparison.metricRatios().isEmpty()) {
+      factors("ratio to ", comparison.metricRatios(), metric -> RunMetric.of(metric).label());
     }
   }
 
   private void factors(String titlePrefix, List<Slowdown> factors, UnaryOperator<String> label) {
     table.section(titlePrefix + systems.getFirst().system() + " (confidence interval)");
     factors.stream()
-        .map(Slowdown::of)
+        .map(Slowdown::metric)
         .distinct()
         .forEach(metric ->
             addRow(
@@ -189,7 +189,7 @@ final class ComparisonTable {
                     factors.stream()
                         .filter(slowdown ->
                             slowdown.system().equals(system.system())
-                                && slowdown.of().equals(metric))
+                                && slowdown.metric().equals(metric))
                         .map(Slowdown::toString)
                         .findFirst()
                         .orElse("1")));

@@ -92,7 +92,7 @@ record Conclusion(
    * times as many syncs as in old.}
    */
   private static String describeIncrease(Slowdown slowdown) {
-    RunMetric figure = RunMetric.of(slowdown.of());
+    RunMetric figure = RunMetric.of(slowdown.metric());
     return "In %s, %s took %s times %s as in %s."
         .formatted(
             slowdown.system(),
@@ -179,7 +179,7 @@ record Conclusion(
           NumberText.rounded(magnitude(slowdown))
               + " times "
               + directionPhrase
-              + metricPhrase(slowdown.of()));
+              + metricPhrase(slowdown.metric()));
     }
     return ScreenText.joinWithAnd(parts);
   }
@@ -282,7 +282,8 @@ record Conclusion(
           slowdown.uninformative()
               ? "any size "
               : NumberText.rounded(slowdown.resolution()) + " times ";
-      sizes.add(size + metricPhrase(slowdown.of()) + (several ? " of " + slowdown.system() : ""));
+      sizes.add(
+          size + metricPhrase(slowdown.metric()) + (several ? " of " + slowdown.system() : ""));
     }
     return List.of(
         "With this much variation, %s rounds cannot detect a difference of up to %s. Use more --runs for a narrower confidence interval."
@@ -327,14 +328,16 @@ record Conclusion(
       String size =
           slowdown.uninformative()
               ? "by any factor"
-              : "up to " + NumberText.rounded(Objects.requireNonNull(slowdown.most())) + " times";
+              : "up to "
+                  + NumberText.rounded(Objects.requireNonNull(slowdown.upperBound()))
+                  + " times";
       bounds.add(
           "%s %s, %s (limit: %s)"
               .formatted(
                   limit.system(),
-                  metricPhrase(limit.of()),
+                  metricPhrase(limit.metric()),
                   size,
-                  NumberText.rounded(limit.most())));
+                  NumberText.rounded(limit.maxFactor())));
     }
     return Optional.of(
         "Limit not established: the average is within it, but these rounds could hide a larger slowdown: %s. %s%s"
@@ -368,11 +371,12 @@ record Conclusion(
     return limits.stream()
         .map(limit -> {
           Double factor = limit.factor();
-          String subject = limit.system() + " " + metricPhrase(limit.of());
+          String subject = limit.system() + " " + metricPhrase(limit.metric());
           return factor == null
               ? subject + ", not measured"
               : "%s, %s times slower (limit: %s)"
-                  .formatted(subject, NumberText.rounded(factor), NumberText.rounded(limit.most()));
+                  .formatted(
+                      subject, NumberText.rounded(factor), NumberText.rounded(limit.maxFactor()));
         })
         .collect(joining("; "));
   }
@@ -410,7 +414,7 @@ record Conclusion(
     boolean isShorter(TimeSpread a, TimeSpread b) {
       Long slowest = a.maxNanos();
       Long median = a.medianNanos();
-      if (slowest == null || median == null || a.never() > 0 || !canDistinguish(a, b)) {
+      if (slowest == null || median == null || a.unfinished() > 0 || !canDistinguish(a, b)) {
         return false;
       }
       Long fastest = b.minNanos();

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.compare.ServerMetrics.Quantile;
+import dev.faultline.results.compat.StoredNames;
 import dev.faultline.results.text.NumberText;
 import java.util.Collections;
 import java.util.Comparator;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The memory, CPU and disk usage that a cluster's nodes reported at {@code /metrics}. A metric that
  * no node exports is null, never 0.
  *
- * @param answers the number of responses; 0 if metrics were not collected
+ * @param scrapes the number of responses; 0 if metrics were not collected
  * @param leaderChanges the number of leader changes, according to the node that saw the most
  * @param walFsyncP99 the 99th percentile of the write-ahead log's fsync latency, on the slowest
  *     node
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param former obsolete members of {@code compare.json}, which earlier releases filled in
  */
 public record ServerMetrics(
-    int answers,
+    @JsonProperty(value = StoredNames.SCRAPES, required = true) int scrapes,
     @Nullable Long leaderChanges,
     @Nullable Quantile walFsyncP99,
     @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable Long fsyncs,
@@ -83,14 +84,14 @@ public record ServerMetrics(
   }
 
   ServerMetrics(
-      int answers,
+      int scrapes,
       @Nullable Long leaderChanges,
       @Nullable Quantile walFsyncP99,
       @Nullable Long fsyncs,
       @Nullable Long written,
       @Nullable Long processor,
       @Nullable Long memory) {
-    this(answers, leaderChanges, walFsyncP99, fsyncs, written, processor, memory, Map.of());
+    this(scrapes, leaderChanges, walFsyncP99, fsyncs, written, processor, memory, Map.of());
   }
 
   /** Returns empty metrics, for a run in which none were collected. */
@@ -106,7 +107,7 @@ public record ServerMetrics(
    */
   static ServerMetrics of(List<ServerMetrics> parts, LongBinaryOperator leaderChanges) {
     return new ServerMetrics(
-        parts.stream().mapToInt(ServerMetrics::answers).sum(),
+        parts.stream().mapToInt(ServerMetrics::scrapes).sum(),
         reduce(parts, ServerMetrics::leaderChanges, leaderChanges),
         parts.stream()
             .map(ServerMetrics::walFsyncP99)

@@ -1,7 +1,9 @@
 package dev.faultline.results.compare;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.faultline.results.compare.ComparedRun.Checked;
 import dev.faultline.results.compare.RunStatistics.ConditionStatistics;
+import dev.faultline.results.compat.StoredNames;
 import dev.faultline.results.text.NumberText;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,22 +41,22 @@ import org.jspecify.annotations.Nullable;
  * average of all.
  *
  * @param baseline the system that it is compared with
- * @param of a function's name, for its median latency; or {@link #THROUGHPUT}
+ * @param metric a function's name, for its median latency; or {@link #THROUGHPUT}
  * @param factor how many times slower the system was, below 1 if it was faster; null if there are
  *     no rounds
- * @param least the lower bound of the confidence interval; null with fewer than two rounds
- * @param most the upper bound; null with fewer than two rounds
+ * @param lowerBound the lower bound of the confidence interval; null with fewer than two rounds
+ * @param upperBound the upper bound; null with fewer than two rounds
  */
 public record Slowdown(
     String system,
     String baseline,
-    String of,
+    @JsonProperty(value = StoredNames.METRIC, required = true) String metric,
     int rounds,
     @Nullable Double factor,
-    @Nullable Double least,
-    @Nullable Double most) {
+    @JsonProperty(value = StoredNames.LOWER_BOUND, required = true) @Nullable Double lowerBound,
+    @JsonProperty(value = StoredNames.UPPER_BOUND, required = true) @Nullable Double upperBound) {
 
-  /** The value of {@link #of} for successful operations per second. */
+  /** The value of {@link #metric} for successful operations per second. */
   public static final String THROUGHPUT = "throughput";
 
   /** The smallest factor that is reported as a difference, however significant. */
@@ -227,17 +229,20 @@ public record Slowdown(
 
   /** Reports whether the difference is statistically significant, however small it is. */
   boolean significant() {
-    return least != null && most != null && (least > 1 || most < 1);
+    return lowerBound != null && upperBound != null && (lowerBound > 1 || upperBound < 1);
   }
 
   /** Reports whether the system was significantly slower, by a factor of at least 1.1. */
   public boolean wasSlower() {
-    return factor != null && least != null && least > 1 && factor >= MIN_REPORTED_FACTOR;
+    return factor != null && lowerBound != null && lowerBound > 1 && factor >= MIN_REPORTED_FACTOR;
   }
 
   /** Reports whether the system was significantly faster, by a factor of at least 1.1. */
   public boolean wasFaster() {
-    return factor != null && most != null && most < 1 && 1 / factor >= MIN_REPORTED_FACTOR;
+    return factor != null
+        && upperBound != null
+        && upperBound < 1
+        && 1 / factor >= MIN_REPORTED_FACTOR;
   }
 
   /**
@@ -245,18 +250,18 @@ public record Slowdown(
    * estimate is at least one more than the current number, up to a limit of 1,000.
    */
   int roundsToExclude(double bound) {
-    if (factor == null || most == null || factor == bound) {
+    if (factor == null || upperBound == null || factor == bound) {
       return rounds + 1;
     }
-    double widthRatio = Math.log(most / factor) / Math.abs(Math.log(factor / bound));
+    double widthRatio = Math.log(upperBound / factor) / Math.abs(Math.log(factor / bound));
     return (int) Math.min(1_000, Math.max(rounds + 1, Math.ceil(rounds * widthRatio * widthRatio)));
   }
 
   /** Returns the smallest difference that these rounds could have detected, as a factor above 1. */
   double resolution() {
-    return least == null || most == null
+    return lowerBound == null || upperBound == null
         ? Double.POSITIVE_INFINITY
-        : Math.max(MIN_REPORTED_FACTOR, Math.sqrt(most / least));
+        : Math.max(MIN_REPORTED_FACTOR, Math.sqrt(upperBound / lowerBound));
   }
 
   /** Reports whether the rounds were too few or too noisy to be informative. */
@@ -271,9 +276,9 @@ public record Slowdown(
       return "–";
     }
     String interval =
-        least == null || most == null
+        lowerBound == null || upperBound == null
             ? "one round"
-            : uninformative() ? "too few rounds" : number(least) + "–" + number(most);
+            : uninformative() ? "too few rounds" : number(lowerBound) + "–" + number(upperBound);
     return number(factor) + " (" + interval + ")";
   }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.compat.StoredNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -43,16 +44,16 @@ public record SlowdownLimits(Map<String, Double> maxFactors, boolean strict) {
   /**
    * A limit and the result of checking it for one system.
    *
-   * @param of a function's name, or {@link Slowdown#THROUGHPUT}
-   * @param most the maximum allowed slowdown factor
+   * @param metric a function's name, or {@link Slowdown#THROUGHPUT}
+   * @param maxFactor the maximum allowed slowdown factor
    * @param factor the measured slowdown factor; null if no round measured it
    * @param notEstablished whether the average is within the limit, but the confidence interval
    *     extends beyond it; false in files of older releases
    */
   public record Row(
       String system,
-      String of,
-      double most,
+      @JsonProperty(value = StoredNames.METRIC, required = true) String metric,
+      @JsonProperty(value = StoredNames.MAX_FACTOR, required = true) double maxFactor,
       @Nullable Double factor,
       LimitOutcome outcome,
       @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
@@ -60,7 +61,7 @@ public record SlowdownLimits(Map<String, Double> maxFactors, boolean strict) {
 
     /** Returns whether {@code slowdown} is the measurement that this limit applies to. */
     boolean appliesTo(Slowdown slowdown) {
-      return system.equals(slowdown.system()) && of.equals(slowdown.of());
+      return system.equals(slowdown.system()) && metric.equals(slowdown.metric());
     }
   }
 
@@ -139,8 +140,8 @@ public record SlowdownLimits(Map<String, Double> maxFactors, boolean strict) {
       maxFactors.forEach((metric, limit) ->
           rows.add(
               slowdowns.stream()
-                  .filter(
-                      measured -> measured.system().equals(system) && measured.of().equals(metric))
+                  .filter(measured ->
+                      measured.system().equals(system) && measured.metric().equals(metric))
                   .map(measured -> check(measured, limit, overloaded))
                   .findFirst()
                   .orElseGet(
@@ -177,7 +178,7 @@ public record SlowdownLimits(Map<String, Double> maxFactors, boolean strict) {
     if (unresolved.stream()
         .anyMatch(limit ->
             limit.factor() == null
-                || (limit.factor() <= limit.most() && !limit.notEstablished()))) {
+                || (limit.factor() <= limit.maxFactor() && !limit.notEstablished()))) {
       return OptionalInt.empty();
     }
     return unresolved.stream()
@@ -185,13 +186,13 @@ public record SlowdownLimits(Map<String, Double> maxFactors, boolean strict) {
             slowdowns.stream()
                 .filter(limit::appliesTo)
                 .mapToInt(measured ->
-                    measured.roundsToExclude(limit.notEstablished() ? limit.most() : 1)))
+                    measured.roundsToExclude(limit.notEstablished() ? limit.maxFactor() : 1)))
         .max();
   }
 
   private Row check(Slowdown slowdown, double limit, boolean overloaded) {
     Double factor = slowdown.factor();
-    Double upperBound = slowdown.most();
+    Double upperBound = slowdown.upperBound();
     LimitOutcome outcome = LimitOutcome.UNDECIDED;
     boolean notEstablished = false;
     if (factor != null && upperBound != null) {
@@ -202,6 +203,6 @@ public record SlowdownLimits(Map<String, Double> maxFactors, boolean strict) {
         outcome = strict && notEstablished ? LimitOutcome.UNDECIDED : LimitOutcome.KEPT;
       }
     }
-    return new Row(slowdown.system(), slowdown.of(), limit, factor, outcome, notEstablished);
+    return new Row(slowdown.system(), slowdown.metric(), limit, factor, outcome, notEstablished);
   }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.compare.ComparedRun.Checked;
+import dev.faultline.results.compat.StoredNames;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,8 +29,8 @@ import java.util.Set;
  * @param systems the systems, in the order in which they first ran
  * @param slowdowns how much slower each system was than the first; empty in files of older releases
  * @param limits the results of checking the slowdown limits; empty in files of older releases
- * @param figures the ratio of each system to the first, by {@link RunMetric}; only for simulated
- *     systems
+ * @param metricRatios the ratio of each system to the first, by {@link RunMetric}; only for
+ *     simulated systems
  */
 public record SystemComparison(
     int version,
@@ -40,8 +41,9 @@ public record SystemComparison(
         List<Slowdown> slowdowns,
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<SlowdownLimits.Row> limits,
-    @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        List<Slowdown> figures) {
+    @JsonProperty(value = StoredNames.METRIC_RATIOS, isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<Slowdown> metricRatios) {
 
   /** The version of the format that this class reads and writes. */
   public static final int VERSION = 1;
@@ -93,7 +95,7 @@ public record SystemComparison(
             : Slowdown.compare(
                 bySystem.keySet(),
                 roundFilter.usableRuns(bySystem.values().stream().flatMap(List::stream).toList()));
-    List<Slowdown> figures =
+    List<Slowdown> metricRatios =
         Slowdown.compareMetrics(
             bySystem.keySet(),
             runs.stream().filter(Checked.class::isInstance).map(Checked.class::cast).toList());
@@ -103,10 +105,10 @@ public record SystemComparison(
             slowdowns,
             roundFilter.hasTooFewValidRounds());
     List<String> conclusion =
-        new Conclusion(systems, slowdowns, figures, roundFilter)
+        new Conclusion(systems, slowdowns, metricRatios, roundFilter)
             .sentences(verdict(systems, limitResults), limitResults, settings);
     return new SystemComparison(
-        VERSION, conclusion, systems, settings, slowdowns, limitResults, figures);
+        VERSION, conclusion, systems, settings, slowdowns, limitResults, metricRatios);
   }
 
   /**
@@ -127,7 +129,8 @@ public record SystemComparison(
     sentences.add(
         "%s got another seed; the first because of %s."
             .formatted(NumberText.count(reasons.size(), "inconclusive round"), reasons.getFirst()));
-    return new SystemComparison(version, sentences, systems, settings, slowdowns, limits, figures);
+    return new SystemComparison(
+        version, sentences, systems, settings, slowdowns, limits, metricRatios);
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.faultline.results.compare;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.faultline.results.compat.StoredNames;
 import dev.faultline.results.text.NumberText;
 import java.util.Collection;
 import java.util.List;
@@ -10,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * times are null if no sample finished.
  *
  * @param count the number of samples that finished
- * @param never the number of samples that had not finished by the end of the history
+ * @param unfinished the number of samples that had not finished by the end of the history
  */
 public record TimeSpread(
     int count,
-    int never,
+    @JsonProperty(value = StoredNames.UNFINISHED, required = true) int unfinished,
     @Nullable Long minNanos,
     @Nullable Long medianNanos,
     @Nullable Long maxNanos) {
@@ -37,18 +39,18 @@ public record TimeSpread(
 
   /** Returns the total number of samples, finished or not. */
   public int sampleCount() {
-    return count + never;
+    return count + unfinished;
   }
 
   /** Formats the median, minimum, maximum and number of samples: {@code 410 ms (12–912, n=6)}. */
   @Override
   public String toString() {
     if (minNanos == null || medianNanos == null || maxNanos == null) {
-      return never == 0 ? "–" : "never (n=" + never + ")";
+      return unfinished == 0 ? "–" : "never (n=" + unfinished + ")";
     }
     String median = NumberText.duration(medianNanos);
     String min = NumberText.duration(minNanos);
-    String max = never > 0 ? "never" : NumberText.duration(maxNanos);
+    String max = unfinished > 0 ? "never" : NumberText.duration(maxNanos);
     String unit = median.substring(median.lastIndexOf(' '));
     String range =
         hasUnit(min, unit) && hasUnit(max, unit)

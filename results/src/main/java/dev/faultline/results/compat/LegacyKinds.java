@@ -1,4 +1,4 @@
-package dev.faultline.results;
+package dev.faultline.results.compat;
 
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * <p>Findings of custom checkers that define no kinds are still named in this way.
  */
-final class LegacyKinds {
+public final class LegacyKinds {
 
   /**
    * Matches a message about a node's crash, invariant violation or internal error, and captures the
@@ -59,7 +59,7 @@ final class LegacyKinds {
 
   /** A legacy message that contains wildcards, and its current kind. */
   private record WildcardMessage(String message, Pattern pattern, String kind) {
-    static WildcardMessage deriveName(String message, String kind) {
+    static WildcardMessage of(String message, String kind) {
       String pattern = Pattern.quote(message).replace(WILDCARD, "\\E(.*)\\Q");
       return new WildcardMessage(message, Pattern.compile(pattern, Pattern.DOTALL), kind);
     }
@@ -88,7 +88,7 @@ final class LegacyKinds {
   private static void add(String kind, String message) {
     String qualified = kind.substring(0, kind.indexOf(": ") + 2) + deriveName(message);
     if (qualified.contains(WILDCARD)) {
-      TEMPLATES.add(WildcardMessage.deriveName(qualified, kind));
+      TEMPLATES.add(WildcardMessage.of(qualified, kind));
     } else {
       KINDS_BY_MESSAGE.put(qualified, kind);
     }
@@ -128,7 +128,7 @@ final class LegacyKinds {
    * Returns the current kind for the legacy name {@code violation}. Any other name is not
    * translated.
    */
-  static String currentKind(String checker, String violation) {
+  public static String currentKind(String checker, String violation) {
     String qualified = checker + ": " + PLACEHOLDER_LIST.matcher(violation).replaceAll("#");
     String kind = KINDS_BY_MESSAGE.getOrDefault(qualified, qualified);
     if (kind.equals(qualified)) {
@@ -144,9 +144,9 @@ final class LegacyKinds {
   }
 
   /** Returns the legacy names of {@code violation}, as far as they can be enumerated. */
-  static List<String> legacyNamesOf(String checker, String violation) {
-    String withoutNumbers = FindingKind.normalizeMessage(violation);
-    if (FindingKind.hasUserDefinedNames(checker) && !withoutNumbers.equals(violation)) {
+  public static List<String> legacyNamesOf(String checker, String violation) {
+    String withoutNumbers = MessageMask.apply(violation);
+    if (MessageMask.hasUserDefinedNames(checker) && !withoutNumbers.equals(violation)) {
       return Stream.concat(
               Stream.of(withoutNumbers), legacyNamesOf(checker, withoutNumbers).stream())
           .toList();
@@ -180,7 +180,7 @@ final class LegacyKinds {
   }
 
   /** Derives a name from the message of a finding that has no kind. */
-  static String deriveName(CheckResult result, Finding finding) {
+  public static String deriveName(CheckResult result, Finding finding) {
     String claim = finding.claim();
     String key = finding.key() + ": ";
     return anomaly(result, claim)
@@ -195,13 +195,13 @@ final class LegacyKinds {
   }
 
   /** Derives a name from {@code message} by removing the details that vary between runs. */
-  static String deriveName(String message) {
+  public static String deriveName(String message) {
     Matcher node = NODE_FAILURE.matcher(message);
     String match =
         node.find()
             ? node.group(1).replace("a promise was broken", "exited unasked")
                 + (node.group(2) == null ? "" : ": " + node.group(2))
             : message.replaceAll(" \\(\\d+ keys violated\\)", "");
-    return FindingKind.normalizeMessage(match).replace("compare-and-set # to #", "write #");
+    return MessageMask.apply(match).replace("compare-and-set # to #", "write #");
   }
 }

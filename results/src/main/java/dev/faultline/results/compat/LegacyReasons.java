@@ -1,4 +1,4 @@
-package dev.faultline.results;
+package dev.faultline.results.compat;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 /**
  * Keeps the kinds of UNKNOWN results stable when their reasons are reworded.
  *
- * <p>An UNKNOWN result has no finding, so its {@link FindingKind} is derived from its summary, and
+ * <p>An UNKNOWN result has no finding, so its {@code FindingKind} is derived from its summary, and
  * hunts store that kind to group runs. This class translates a summary back to the wording from
  * which stored kinds were derived. If you reword a reason that a run can end with, add it here and
  * to {@code pinned-kinds.txt} in the tests.
  */
-final class LegacyReasons {
+public final class LegacyReasons {
 
   /**
    * Pairs of lines: a phrase in today's wording, then its earlier wording, indented. Each {@code *}
@@ -132,7 +132,7 @@ final class LegacyReasons {
   }
 
   /** Returns {@code summary} in its earlier wording; unchanged if it was never reworded. */
-  static String toLegacyWording(String summary) {
+  public static String toLegacyWording(String summary) {
     String legacy = summary;
     for (Rewording rewording : REWORDINGS) {
       legacy = rewording.current().matcher(legacy).replaceAll(rewording.legacy());

@@ -1,6 +1,8 @@
 package dev.faultline.results.explain;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.faultline.results.JsonFiles;
+import dev.faultline.results.compat.StoredNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,25 +72,29 @@ public record Explanation(
    *
    * @param conclusion {@code necessary}, {@code contributes}, {@code unnecessary} or {@code
    *     uncertain}
-   * @param with the branches that keep the fault
-   * @param without the runs that lack only this fault
+   * @param withFault the branches that keep the fault
+   * @param withoutFault the runs that lack only this fault
    * @param otherViolations how many of those had only violations of other kinds
    */
   public record Cause(
-      String fault, String conclusion, FailureRate with, FailureRate without, int otherViolations) {
+      String fault,
+      String conclusion,
+      @JsonProperty(value = StoredNames.WITH_FAULT, required = true) FailureRate withFault,
+      @JsonProperty(value = StoredNames.WITHOUT_FAULT, required = true) FailureRate withoutFault,
+      int otherViolations) {
 
     /**
      * Draws the conclusion. One failure without the fault proves that it is not necessary. Calling
      * it necessary takes significantly more failures with it than without it.
      */
     public static Cause of(
-        String fault, FailureRate with, FailureRate without, int otherViolations) {
-      boolean isSignificant = with.pValueOfExceeding(without) <= FailureRate.SIGNIFICANCE;
+        String fault, FailureRate withFault, FailureRate withoutFault, int otherViolations) {
+      boolean isSignificant = withFault.pValueOfExceeding(withoutFault) <= FailureRate.SIGNIFICANCE;
       String conclusion =
-          without.failures() > 0
+          withoutFault.failures() > 0
               ? (isSignificant ? "contributes" : "unnecessary")
               : (isSignificant ? "necessary" : "uncertain");
-      return new Cause(fault, conclusion, with, without, otherViolations);
+      return new Cause(fault, conclusion, withFault, withoutFault, otherViolations);
     }
   }
 

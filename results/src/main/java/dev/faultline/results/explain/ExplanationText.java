@@ -133,8 +133,10 @@ public final class ExplanationText {
     }
     for (Cause cause : explanation.causes()) {
       String counts =
-          "%s runs fail without it".formatted(cause.without().formatCounts())
-              + (cause.with().runs() == 0 ? "" : ", " + cause.with().formatCounts() + " with it");
+          "%s runs fail without it".formatted(cause.withoutFault().formatCounts())
+              + (cause.withFault().runs() == 0
+                  ? ""
+                  : ", " + cause.withFault().formatCounts() + " with it");
       paragraph(
           String.format("  %-12s ", cause.conclusion()),
           cause.fault()

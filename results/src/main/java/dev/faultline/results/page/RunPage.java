@@ -171,15 +171,18 @@ public final class RunPage {
                     new RunPageData.Check(
                         result.displayName(), result.verdict().word(), result.summary()))
                 .toList(),
-            NodeRole.allIn(history),
-            nemesis.windows().stream().map(fault -> RunPageData.Fault.of(fault, 0)).toList(),
-            leaders(LeaderTimeline.of(nemesis)),
-            RunPageData.Version.allIn(VersionTimeline.of(nemesis)),
-            RunPageData.ToleratedExit.allIn(nemesis),
-            nemesis.phases().stream()
-                .filter(phase -> !phase.name().equals("leader") && !phase.name().equals("deposed"))
-                .map(phase -> new RunPageData.PhaseStart(phase.name(), phase.timeNanos() / 1_000))
-                .toList(),
+            new RunPageData.Timeline(
+                NodeRole.allIn(history),
+                nemesis.windows().stream().map(fault -> RunPageData.Fault.of(fault, 0)).toList(),
+                leaders(LeaderTimeline.of(nemesis)),
+                RunPageData.Version.allIn(VersionTimeline.of(nemesis)),
+                RunPageData.ToleratedExit.allIn(nemesis),
+                nemesis.phases().stream()
+                    .filter(
+                        phase -> !phase.name().equals("leader") && !phase.name().equals("deposed"))
+                    .map(phase ->
+                        new RunPageData.PhaseStart(phase.name(), phase.timeNanos() / 1_000))
+                    .toList()),
             shown,
             violationCount - shown.size(),
             ErrorGroup.allIn(history),
@@ -213,7 +216,7 @@ public final class RunPage {
     Long at = violations.isEmpty() ? null : violations.getFirst().at();
     long endNanos = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
     return logs.around(
-        run.summary().nodes(),
+        run.summary().deployment().nodes(),
         at == null ? endNanos : at * 1_000,
         run.summary().verdict().equals("VALID") ? MAX_LOG_LINES_IF_VALID : MAX_LOG_LINES);
   }

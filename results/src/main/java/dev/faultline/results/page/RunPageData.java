@@ -1,5 +1,6 @@
 package dev.faultline.results.page;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
@@ -23,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * @param foreign whether another program recorded the history, so that nothing else is known about
  *     the run
  * @param advice the suggested next steps for an UNKNOWN verdict; otherwise empty
- * @param zero the wall-clock time at time 0, in microseconds since 1970; null if unknown
- * @param roughly whether {@code zero} is only accurate to about 200 ms, as in runs of older
- *     releases
+ * @param epochMicros the wall-clock time at time 0, in microseconds since 1970; null if unknown
+ * @param isClockApproximate whether {@code epochMicros} is only accurate to about 200 ms, as in
+ *     runs of older releases
  * @param violations the violations, the most important first
  * @param steps the annotated trace that leads to the finding; empty unless the run was shrunk
  * @param explanation null unless the run was explained
@@ -35,18 +36,13 @@ import org.jspecify.annotations.Nullable;
 record RunPageData(
     RunSummary run,
     boolean foreign,
-    String sentence,
+    String headline,
     List<String> advice,
-    @Nullable Long zero,
-    boolean roughly,
+    @Nullable Long epochMicros,
+    boolean isClockApproximate,
     @Nullable RequestRate rate,
     List<Check> checks,
-    List<NodeRole> roles,
-    List<Fault> faults,
-    List<LeaderPeriod> leaders,
-    List<Version> versions,
-    List<ToleratedExit> refusals,
-    List<PhaseStart> phases,
+    @JsonUnwrapped Timeline timeline,
     List<Violation> violations,
     int violationsLeftOut,
     List<ErrorGroup> errors,
@@ -57,13 +53,22 @@ record RunPageData(
     @Nullable Explanation explanation,
     List<Message> messages) {
 
+  /** The rows and markers of the timeline chart. */
+  record Timeline(
+      List<NodeRole> roles,
+      List<Fault> faults,
+      List<LeaderPeriod> leaders,
+      List<Version> versions,
+      List<ToleratedExit> toleratedExits,
+      List<PhaseStart> phases) {}
+
   record Check(String checker, String verdict, String summary) {}
 
   /**
    * One fault.
    *
    * @param shape the fault's variant, such as {@code isolate-leader}; may be empty
-   * @param ended describes its end, such as {@code n1 restarted}
+   * @param endDescription describes its end, such as {@code n1 restarted}
    * @param to when it was removed; null if it was not
    * @param effect {@code effective}, {@code ineffective}, {@code skipped} or {@code pending}
    */
@@ -71,8 +76,8 @@ record RunPageData(
       String id,
       String kind,
       String shape,
-      String words,
-      String ended,
+      String description,
+      String endDescription,
       List<String> nodes,
       long from,
       @Nullable Long to,

@@ -57,17 +57,24 @@ final class ComparedRunsPage {
     row("verdict", RunSummary::verdict);
     row("reason", run -> run.reason() == null ? "" : run.reason());
     row("system", RunSummary::describeSystem);
-    row("injected bug", run -> run.deviation() == null ? "" : run.deviation());
-    row("nodes", run -> Integer.toString(run.nodes().size()));
+    row(
+        "injected bug",
+        run -> run.deployment().deviation() == null ? "" : run.deployment().deviation());
+    row("nodes", run -> Integer.toString(run.deployment().nodes().size()));
     row("workload", RunSummary::workload);
     row("faults", run -> String.join(", ", run.faults()));
     row("seed", RunSummary::seed);
     row("duration", run -> NumberText.duration(run.durationNanos()));
-    row("operations ok", run -> NumberText.count(run.operations().ok()));
-    row("failed", run -> NumberText.count(run.operations().fail()));
-    row("unknown", run -> NumberText.count(run.operations().info()));
-    row("leader changes", run -> run.leaderChanges() == null ? "–" : "" + run.leaderChanges());
-    row("recovery", run -> time(run.recoveryNanos()));
+    row("operations ok", run -> NumberText.count(run.measurements().operations().ok()));
+    row("failed", run -> NumberText.count(run.measurements().operations().fail()));
+    row("unknown", run -> NumberText.count(run.measurements().operations().info()));
+    row(
+        "leader changes",
+        run ->
+            run.measurements().leaderChanges() == null
+                ? "–"
+                : "" + run.measurements().leaderChanges());
+    row("recovery", run -> time(run.measurements().recoveryNanos()));
     Set<String> kinds = new LinkedHashSet<>();
     runs.forEach(run -> run.summary().availability().forEach(fault -> kinds.add(fault.fault())));
     for (String kind : kinds) {
@@ -82,7 +89,7 @@ final class ComparedRunsPage {
                   .orElse("–"));
     }
     row("scheduling lag", run -> time(run.harness().loopLatenessMaxNanos()));
-    row("Faultline version", RunSummary::faultline);
+    row("Faultline version", RunSummary::faultlineVersion);
   }
 
   private static String time(@Nullable Long nanos) {

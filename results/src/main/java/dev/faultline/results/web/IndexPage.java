@@ -74,7 +74,7 @@ final class IndexPage {
         run.workload(),
         run.seed(),
         String.join(" ", run.faults()),
-        String.valueOf(run.deviation()),
+        String.valueOf(run.deployment().deviation()),
         String.valueOf(run.reason()));
   }
 
@@ -149,11 +149,13 @@ final class IndexPage {
     }
     page.close();
     String deviationSuffix =
-        run.deviation() == null ? "" : ", with injected bug " + run.deviation();
+        run.deployment().deviation() == null
+            ? ""
+            : ", with injected bug " + run.deployment().deviation();
     page.leaf("td", run.describeSystem() + deviationSuffix);
     page.leaf("td", run.faults().isEmpty() ? "none" : String.join(", ", run.faults()));
-    page.leaf("td", NumberText.count(run.operations().total()));
-    Long recovery = run.recoveryNanos();
+    page.leaf("td", NumberText.count(run.measurements().operations().total()));
+    Long recovery = run.measurements().recoveryNanos();
     page.leaf("td", recovery == null ? "–" : NumberText.duration(recovery));
     page.open("td", "class", "links").link("files", "/files/" + address).text(" ");
     page.link("zip", "/archive/" + address + ".zip").close().close();

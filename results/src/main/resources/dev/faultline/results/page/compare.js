@@ -59,7 +59,7 @@ function drawCourses(host, round) {
       rows[row] = fault.to ?? Infinity;
       const from = x(fault.from), wide = Math.max(2, x(fault.to ?? end) - from), top = y + row * 19, seen = fault.effect !== "ineffective";
       const words = [`${fault.kind} ${fault.nodes.join(" ")}`, fault.kind].find(words => wide > words.length * 6.6 + 8);
-      svg.append($("g", {}, $("title", {}, `${fault.words}, ${seconds(fault.from, 1)}`), $("rect", { x: from, y: top, width: wide, height: 16, fill: seen ? "var(--fault-wash)" : "none", stroke: "var(--fault)", "stroke-dasharray": seen ? null : "3 2" }),
+      svg.append($("g", {}, $("title", {}, `${fault.description}, ${seconds(fault.from, 1)}`), $("rect", { x: from, y: top, width: wide, height: 16, fill: seen ? "var(--fault-wash)" : "none", stroke: "var(--fault)", "stroke-dasharray": seen ? null : "3 2" }),
         words && $("text", { x: from + 5, y: top + 12, class: "fault", style: "font-size:11px" }, words)));
     }
     y += Math.max(1, rows.length) * 19 + 8;

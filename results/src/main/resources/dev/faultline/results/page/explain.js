@@ -56,7 +56,7 @@ function branchSection(points, onset, violationAt) {
     host.replaceChildren($("svg", { width, height: bottom + 40, role: "img", "aria-label": onset },
       story.faults.filter(fault => acted(fault) && fault.from < violationAt).map(fault => {
         const from = Math.max(left, x(fault.from)), to = x(Math.min(fault.to ?? violationAt, violationAt));
-        return $("rect", { x: from, y: top, width: Math.max(2, to - from), height: bottom - top, fill: "var(--fault-wash)" }, $("title", {}, fault.words));
+        return $("rect", { x: from, y: top, width: Math.max(2, to - from), height: bottom - top, fill: "var(--fault-wash)" }, $("title", {}, fault.description));
       }),
       [0, .5, 1].map(share => [$("line", { x1: left, x2: right, y1: y(share), y2: y(share), stroke: "var(--line)" }),
         $("text", { class: "time", x: left - 8, y: y(share) + 4, "text-anchor": "end" }, `${share * 100}%`)]),
@@ -98,7 +98,7 @@ class SequenceDiagram {
 
   rows() {
     const messages = this.all.checked ? this.interval : this.trace.messages, from = fromNanos(this.trace.fromNanos), to = fromNanos(story.explanation.violationNanos);
-    const faults = story.faults.filter(acted).flatMap(fault => [{ at: fault.from, fault: fault.words }, { at: fault.to, fault: fault.ended }]);
+    const faults = story.faults.filter(acted).flatMap(fault => [{ at: fault.from, fault: fault.description }, { at: fault.to, fault: fault.endDescription }]);
     return [
       ...this.trace.diskCalls.map(call => ({ at: fromNanos(call.nanos), call })),
       ...messages.map(message => ({ at: fromNanos(message.sentNanos), message })),

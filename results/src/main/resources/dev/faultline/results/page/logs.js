@@ -31,7 +31,7 @@ class LogView {
   /** Faults and violations, as lines that give the logs their context. */
   events() {
     const faults = story.faults.filter(fault => fault.effect !== "skipped").flatMap(fault => [
-      { at: fault.from, text: fault.words }, fault.to !== null && { at: fault.to, text: fault.ended }]);
+      { at: fault.from, text: fault.description }, fault.to !== null && { at: fault.to, text: fault.endDescription }]);
     return [
       ...faults.filter(Boolean).map(line => ({ ...line, node: "", kind: "fault" })),
       ...story.violations.filter(violation => violation.at !== null).map(violation => ({ at: violation.at, node: "", text: violation.claim, kind: "bad" }))];

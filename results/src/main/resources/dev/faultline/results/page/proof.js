@@ -147,7 +147,7 @@ class Proof {
     }
     for (const fault of this.faults.filter(fault => fault.nodes.includes(lane.name))) {
       const from = x(fault.from), to = x(fault.to ?? Infinity);
-      svg.append($("rect", { x: from, y: lane.y + 1, width: Math.max(1, to - from), height: lane.height - 1, fill: `url(#${hatch})` }, $("title", {}, fault.words)));
+      svg.append($("rect", { x: from, y: lane.y + 1, width: Math.max(1, to - from), height: lane.height - 1, fill: `url(#${hatch})` }, $("title", {}, fault.description)));
     }
     svg.append($("text", { x: 0, y: lane.y + 18, "font-weight": 650 }, lane.name));
     if (leads.length) svg.append($("text", { x: 0, y: lane.y + 33, class: "lead" }, leads[0].term == null ? "leader" : `term ${[...new Set(leads.map(lead => lead.term))].slice(-2).join(", ")}`));
@@ -158,9 +158,9 @@ class Proof {
   }
 
   fault(svg, fault, y, x, left, right) {
-    const from = x(fault.from), to = x(fault.to ?? Infinity), words = textWidth(fault.words, "600 12.5px") + 14, inside = words < right - from;
+    const from = x(fault.from), to = x(fault.to ?? Infinity), words = textWidth(fault.description, "600 12.5px") + 14, inside = words < right - from;
     svg.append($("rect", { x: from, y: y + 1, width: Math.max(2, to - from), height: 18, fill: "var(--fault-wash)" }), $("rect", { x: from, y: y + 1, width: 2, height: 18, fill: "var(--fault)" }),
-      $("text", { x: inside ? from + 8 : Math.max(left, from - 6), y: y + 14, class: "fault", "text-anchor": inside || from - 6 < left + words ? "start" : "end" }, fault.words));
+      $("text", { x: inside ? from + 8 : Math.max(left, from - 6), y: y + 14, class: "fault", "text-anchor": inside || from - 6 < left + words ? "start" : "end" }, fault.description));
   }
 
   /** Draws a vertical line where the newer write was acknowledged. Reads that start after it must see that write. */
@@ -205,8 +205,8 @@ class Proof {
       if (ops.took[row] >= 0) add(ops.end(row), who(row), `${ops.words(row, 80)}: ${ops.outcome[row] === INFO ? "outcome unknown" : OUTCOMES[ops.outcome[row]]}`, bad ? "op bad end" : "op", row);
     }
     for (const fault of story.faults.filter(fault => fault.effect !== "skipped")) {
-      if (fault.from <= this.to + margin && (fault.to ?? Infinity) >= this.from) add(fault.from, "", fault.words, "fault");
-      if (fault.to !== null && fault.to >= this.from - margin && fault.to <= this.to + margin) add(fault.to, "", fault.ended, "fault");
+      if (fault.from <= this.to + margin && (fault.to ?? Infinity) >= this.from) add(fault.from, "", fault.description, "fault");
+      if (fault.to !== null && fault.to >= this.from - margin && fault.to <= this.to + margin) add(fault.to, "", fault.endDescription, "fault");
     }
     const next = story.leaders.find(lead => lead.from > this.to);
     for (const lead of [...this.leads, next].filter(Boolean)) add(lead.from, lead.node, `observed as leader${termOf(lead, " in")}`, "lead");

@@ -8,7 +8,7 @@ let story, ops, timeline, browser, logView;
     const [told, columns] = await Promise.all([unpack("story"), unpack("columns")]);
     story = JSON.parse(new TextDecoder().decode(told));
     ops = new Operations(columns, story.names);
-    zeroMicros = story.zero;
+    zeroMicros = story.epochMicros;
     const timed = ops.last > 0;
     timeline = timed ? new Timeline() : null;
     browser = new HistoryBrowser();
@@ -32,7 +32,7 @@ let story, ops, timeline, browser, logView;
       browser.element,
       checkTable(),
       new OperationPanel().element,
-      !story.foreign && $("footer", {}, story.roughly && zeroMicros !== null && "This run did not record the wall clock, so UTC times may be off by 0.2 s. ", `Seed ${story.run.seed} · Faultline ${story.run.faultline} · ${[story.run.system, story.run.cluster, story.run.links].filter(Boolean).join(", ")} · workload ${story.run.workload}`)
+      !story.foreign && $("footer", {}, story.isClockApproximate && zeroMicros !== null && "This run did not record the wall clock, so UTC times may be off by 0.2 s. ", `Seed ${story.run.seed} · Faultline ${story.run.faultline} · ${[story.run.system, story.run.cluster, story.run.links].filter(Boolean).join(", ")} · workload ${story.run.workload}`)
     ].flat().filter(Boolean));
     const wanted = /^#op=(\d+)$/.exec(location.hash), row = wanted ? ops.rowAt(Number(wanted[1])) : -1;
     if (row >= 0) choice.choose(row);

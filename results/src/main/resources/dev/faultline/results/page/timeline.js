@@ -137,7 +137,7 @@ class Timeline {
           pen.strokeRect(span[0] + .5, y + .5, span[1] - span[0] - 1, 15);
           pen.setLineDash([]);
         }
-        this.label([fault.words, fault.nodes.join(" "), fault.nodes.length > 1 && plural(fault.nodes.length, "node")].filter(Boolean), span[0], span[1], y + 12, seen ? c.page : c.fault);
+        this.label([fault.description, fault.nodes.join(" "), fault.nodes.length > 1 && plural(fault.nodes.length, "node")].filter(Boolean), span[0], span[1], y + 12, seen ? c.page : c.fault);
       }
     });
   }
@@ -172,7 +172,7 @@ class Timeline {
         pen.setLineDash([]);
         this.label([down], span[0], span[1], middle + 4, c.fault);
       }
-      for (const refusal of story.refusals.filter(refusal => refusal.node === node)) {
+      for (const refusal of story.toleratedExits.filter(refusal => refusal.node === node)) {
         const upgraded = refusal.after === "rollback" ? story.versions.find(version => version.node === node && version.from > refusal.at) : null;
         const span = this.fill(refusal.at, upgraded?.from ?? this.end, middle - high / 2, high, c["fault-wash"]);
         if (span) this.label([`exited after the ${refusal.after}`, "exited"], span[0], span[1], middle + 4, c.fault);
@@ -416,7 +416,7 @@ class Timeline {
     const { m } = this, time = this.time(x), bin = Math.min(m.bins - 1, Math.max(0, Math.floor((time - this.a) / m.step))), middle = this.quantile(bin, .5);
     const lead = story.leaders.findLast(lead => lead.from <= time), faults = story.faults.filter(fault => fault.effect !== "skipped" && fault.from <= time && (fault.to ?? Infinity) >= time);
     this.told.textContent = [`${seconds(time)}${clocked(time)}`, lead && (time <= (lead.to ?? Infinity) ? `${lead.node} is leader${termOf(lead, " in")}` : "no known leader"),
-      `${m.good[bin]} ok and ${m.bad[bin]} failed or unknown in ${lasting(m.step)}`, middle !== null && `p50 latency ${lasting(middle)}`, faults.map(fault => fault.words).join("; "),
+      `${m.good[bin]} ok and ${m.bad[bin]} failed or unknown in ${lasting(m.step)}`, middle !== null && `p50 latency ${lasting(middle)}`, faults.map(fault => fault.description).join("; "),
       story.versions.filter(version => version.from <= time && time < (version.to ?? Infinity)).map(version => `${version.node} ${version.label}`).sort().join(", ")].filter(Boolean).join(" · ");
   }
 

@@ -2,7 +2,7 @@
 
 function verdictHead() {
   const { run } = story, first = story.violations[0];
-  const sentence = run.verdict === "INVALID" && first ? first.claim : story.sentence;
+  const sentence = run.verdict === "INVALID" && first ? first.claim : story.headline;
   return $("header", {},
     $("div", { class: "top" }, verdictMark(run.verdict),
       $("span", { class: "about" }, [run.name, [run.system, [...new Set(story.versions.map(version => version.label))].join(" to ") || run.systemVersion].filter(Boolean).join(" "), run.cluster, !story.foreign && `${run.started.slice(0, 19).replace("T", " ")} UTC`].filter(Boolean).join(" · "))),
@@ -18,7 +18,7 @@ function whereAndWhen(violation) {
   if (!rows.length || !ops.last) return `Reported by the ${violation.checker} checker.`;
   const from = ops.start[rows[0]], to = Math.max(...rows.map(row => ops.took[row] < 0 ? ops.start[row] : ops.end(row)));
   const near = story.faults.filter(fault => fault.from <= to && (fault.to ?? Infinity) >= from), active = near.filter(acted);
-  const what = [...new Set((active.length ? active : near).map(fault => fault.words))];
+  const what = [...new Set((active.length ? active : near).map(fault => fault.description))];
   return [
     $("b", {}, `${seconds(from)} to ${seconds(to)}`), zeroMicros === null ? "" : ` (${clock(from)} to ${clock(to)} UTC)`,
     what.length ? [". Faults in that period: ", $("b", {}, what.slice(0, 3).join("; ")), what.length > 3 ? ` and ${what.length - 3} more` : "", active.length ? "" : " (no effect was observed)"] : ". No planned fault was active",

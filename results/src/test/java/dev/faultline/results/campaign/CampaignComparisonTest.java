@@ -208,7 +208,7 @@ class CampaignComparisonTest {
       String version) {
     RunOutcome was = Objects.requireNonNull(cell.outcome());
     return new CampaignCell(
-        cell.place(),
+        cell.configuration(),
         cell.repetition(),
         cell.seed(),
         cell.options(),
@@ -222,7 +222,7 @@ class CampaignComparisonTest {
         new RunOutcome(
             was.verdict(),
             was.exitCode(),
-            was.sentence(),
+            was.headline(),
             was.kinds(),
             version,
             was.started(),
@@ -230,8 +230,8 @@ class CampaignComparisonTest {
             was.operations(),
             was.recoveryNanos(),
             was.directory(),
-            was.again(),
-            was.screen(),
+            was.reproduceCommand(),
+            was.terminalOutput(),
             was.assertions(),
             null,
             null),
@@ -360,7 +360,7 @@ class CampaignComparisonTest {
             campaign.version(),
             campaign.name(),
             campaign.seed(),
-            campaign.faultline(),
+            campaign.faultlineVersion(),
             campaign.label(),
             campaign.started(),
             campaign.ended(),

@@ -114,7 +114,7 @@ public final class Campaigns {
     return new RunOutcome(
         passed.verdict(),
         passed.exitCode(),
-        passed.sentence(),
+        passed.headline(),
         passed.kinds(),
         passed.systemVersion(),
         passed.started(),
@@ -122,8 +122,8 @@ public final class Campaigns {
         passed.operations(),
         passed.recoveryNanos(),
         passed.directory(),
-        passed.again(),
-        passed.screen(),
+        passed.reproduceCommand(),
+        passed.terminalOutput(),
         reached,
         null,
         null);

@@ -107,7 +107,7 @@ class ComparedSpeedTest {
 
     Wording.check("compared: slower writes", String.join("\n", comparison.conclusion()));
     assertThat(comparison.limits())
-        .extracting(SlowdownLimits.Row::of, SlowdownLimits.Row::outcome)
+        .extracting(SlowdownLimits.Row::metric, SlowdownLimits.Row::outcome)
         .containsExactly(
             tuple("read", LimitOutcome.KEPT),
             tuple("write", LimitOutcome.MISSED),

@@ -79,7 +79,7 @@ class SlowdownLimitsTest {
     Slowdown alike = new RatioSample("b", "a", "write", List.of(1.0, 1.1, 0.9)).estimate(0.05, 0);
     assertThat(
             SlowdownLimits.parse("2", List.of("write")).check(List.of("b"), List.of(alike), true))
-        .filteredOn(row -> row.of().equals("write"))
+        .filteredOn(row -> row.metric().equals("write"))
         .extracting(SlowdownLimits.Row::outcome)
         .containsExactly(LimitOutcome.UNDECIDED);
   }

@@ -51,7 +51,7 @@ class SlowdownTest {
     Slowdown once = of(9.0);
 
     assertThat(once.factor()).isCloseTo(9, within(1e-9));
-    assertThat(once.least()).isNull();
+    assertThat(once.lowerBound()).isNull();
     assertThat(once.wasSlower()).isFalse();
     assertThat(new RatioSample("b", "a", "write", List.of()).estimate(0.05, 0).factor()).isNull();
   }

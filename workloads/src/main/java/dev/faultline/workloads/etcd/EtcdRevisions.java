@@ -39,7 +39,7 @@ record EtcdRevisions(EtcdTransport etcd) {
   CompletionStage<Outcome> perform(RevisionOperation operation) {
     return switch (operation) {
       case RevisionOperation.Change change -> change(change, PADDING_BYTES);
-      case RevisionOperation.Follow watch -> new EtcdWatch(watch).perform(etcd);
+      case RevisionOperation.TimedWatch watch -> new EtcdWatch(watch).perform(etcd);
       case RevisionOperation.ReadKeys(List<String> keys, boolean local) ->
           GuardedWrite.Snapshot.read(etcd, keys, List.of(), local)
               .thenApply(snapshot -> readOutcome(snapshot.revision(), snapshot.entries().values()));

@@ -5,7 +5,7 @@ import static dev.faultline.workloads.etcd.EtcdTransport.text;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.client.Outcome;
-import dev.faultline.workloads.revisions.RevisionOperation.Follow;
+import dev.faultline.workloads.revisions.RevisionOperation.TimedWatch;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.common.exception.CompactedException;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Executes one watch operation on etcd: opens the watch and collects responses until an end
  * condition is met.
  */
-record EtcdWatch(Follow watch) {
+record EtcdWatch(TimedWatch watch) {
 
   CompletionStage<Outcome> perform(EtcdTransport etcd) {
     Session session = new Session(watch);
@@ -36,7 +36,7 @@ record EtcdWatch(Follow watch) {
         .thenApply(end ->
             new Outcome.Ok(
                 toJson(session.responses, watch.includePrevious()),
-                new Json.Obj(Map.of(Follow.END_REASON, Json.of(end.label())))));
+                new Json.Obj(Map.of(TimedWatch.END_REASON, Json.of(end.label())))));
   }
 
   /**
@@ -101,14 +101,14 @@ record EtcdWatch(Follow watch) {
   /** Collects the responses of one watch and decides when it ends. Thread-safe. */
   static final class Session implements Watch.Listener {
 
-    private final Follow watch;
+    private final TimedWatch watch;
     private final CompletableFuture<Void> created = new CompletableFuture<>();
     private final CompletableFuture<EndReason> ended = new CompletableFuture<>();
     final List<WatchResponse> responses = new ArrayList<>();
     private boolean listeningEnded;
     private int eventCount;
 
-    Session(Follow watch) {
+    Session(TimedWatch watch) {
       this.watch = watch;
     }
 

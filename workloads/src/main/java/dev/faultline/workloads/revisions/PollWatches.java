@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Collects what a client's open watches have received. Unlike {@link RevisionOperation.Follow},
+ * Collects what a client's open watches have received. Unlike {@link RevisionOperation.TimedWatch},
  * these watches stay open between operations, for as long as each poll lists them.
  *
  * <p>The client first creates the listed watches that are not open, for example because their

@@ -45,7 +45,7 @@ public sealed interface RevisionOperation extends Operation.Other {
    * @param requestsProgress whether to then request a progress notification, and continue until it
    *     arrives
    */
-  record Follow(
+  record TimedWatch(
       String prefix,
       long startRevision,
       boolean includePrevious,
@@ -135,7 +135,7 @@ public sealed interface RevisionOperation extends Operation.Other {
   default String f() {
     return switch (this) {
       case Change unused -> "write";
-      case Follow unused -> "watch";
+      case TimedWatch unused -> "watch";
       case ReadKeys read -> read.local() ? "local-read" : "read";
       case ListKeys unused -> "read";
       case Compact unused -> "compact";
@@ -154,7 +154,7 @@ public sealed interface RevisionOperation extends Operation.Other {
         deletions.keySet().forEach(key -> changes.put(key, Json.NULL));
         yield new Json.Obj(changes);
       }
-      case Follow watch -> Json.of(watch.startRevision());
+      case TimedWatch watch -> Json.of(watch.startRevision());
       case ReadKeys unused -> Json.NULL;
       case ListKeys unused -> Json.NULL;
       case Compact(long revision) -> Json.of(revision);
@@ -173,7 +173,7 @@ public sealed interface RevisionOperation extends Operation.Other {
   @Override
   default boolean isReadOnly() {
     return switch (this) {
-      case Follow unused -> true;
+      case TimedWatch unused -> true;
       case ReadKeys unused -> true;
       case ListKeys unused -> true;
       case Renew unused -> true;

@@ -5,7 +5,7 @@ import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.revisions.WatchSegment;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.revisions.PollWatches.Watch;
-import dev.faultline.workloads.revisions.RevisionOperation.Follow;
+import dev.faultline.workloads.revisions.RevisionOperation.TimedWatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,8 @@ record StreamingWatcher(
       Role role, Watch spec, long openedNanos, boolean hasResponse, long compactRevision) {
 
     OpenWatch after(WatchSegment segment) {
-      long next = Follow.nextRevision(new Outcome.Ok(segment.events(), null), spec.startRevision());
+      long next =
+          TimedWatch.nextRevision(new Outcome.Ok(segment.events(), null), spec.startRevision());
       return new OpenWatch(
           role,
           new Watch(spec.id(), spec.prefix(), next, spec.includePrevious()),

@@ -12,7 +12,7 @@ import dev.faultline.workloads.generator.Generators;
 import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.generator.OperationEvent;
 import dev.faultline.workloads.generator.Step;
-import dev.faultline.workloads.revisions.RevisionOperation.Follow;
+import dev.faultline.workloads.revisions.RevisionOperation.TimedWatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -69,7 +69,7 @@ record WatchWorkloadTemplate(
   StandardWorkload toWorkload(String name, boolean trustsClocks, String... functions) {
     return new StandardWorkload(
         name,
-        Set.of(RevisionOperation.Follow.class),
+        Set.of(RevisionOperation.TimedWatch.class),
         List.of(functions),
         RevisionChecker.NAME,
         trustsClocks,
@@ -125,7 +125,7 @@ record WatchWorkloadTemplate(
       Operation operation =
           from == NO_REVISION
               ? workload.readAll
-              : new Follow(
+              : new TimedWatch(
                   workload.prefix,
                   from,
                   true,
@@ -141,7 +141,7 @@ record WatchWorkloadTemplate(
         return this;
       }
       Outcome outcome = completed.outcome();
-      if (completed.operation() instanceof Follow && outcome instanceof Outcome.Ok) {
+      if (completed.operation() instanceof TimedWatch && outcome instanceof Outcome.Ok) {
         return new FinalPhase(workload, from, 0, false);
       }
       long readRevision =
@@ -187,7 +187,7 @@ record WatchWorkloadTemplate(
       return new NextOperation(operation, this);
     }
 
-    private Follow watch(long nextRevision, RandomGenerator random) {
+    private TimedWatch watch(long nextRevision, RandomGenerator random) {
       long from = nextRevision;
       if (random.nextInt(OTHER_POSITION_ONE_IN) == 0) {
         from = List.copyOf(nextRevisions.values()).get(random.nextInt(nextRevisions.size()));
@@ -195,7 +195,7 @@ record WatchWorkloadTemplate(
       if (random.nextInt(REWIND_ONE_IN) == 0) {
         from = Math.max(1, from - random.nextInt(WatchWorkloadTemplate.RETAINED_REVISIONS));
       }
-      return new Follow(
+      return new TimedWatch(
           prefix,
           from,
           random.nextBoolean(),
@@ -212,11 +212,11 @@ record WatchWorkloadTemplate(
       if (completed.operation().equals(readAll)
           && RevisionOperation.revision(outcome) != NO_REVISION) {
         updated.put(thread, RevisionOperation.revision(outcome) + 1);
-      } else if (completed.operation() instanceof Follow watch) {
-        if (Follow.wasCompacted(outcome)) {
+      } else if (completed.operation() instanceof TimedWatch watch) {
+        if (TimedWatch.wasCompacted(outcome)) {
           updated.remove(thread);
         } else {
-          updated.merge(thread, Follow.nextRevision(outcome, watch.startRevision()), Math::max);
+          updated.merge(thread, TimedWatch.nextRevision(outcome, watch.startRevision()), Math::max);
         }
       }
       return updated.equals(nextRevisions)

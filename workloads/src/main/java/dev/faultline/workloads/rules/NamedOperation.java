@@ -51,10 +51,10 @@ public sealed interface NamedOperation extends Operation.Other {
    *
    * @param role the role whose nodes answer the query; empty for the client's own node
    */
-  record Question(String name, String condition, String role) implements NamedOperation {
+  record RuleQuery(String name, String condition, String role) implements NamedOperation {
 
     /** Creates a query for the client's own node. */
-    public Question(String name, String condition) {
+    public RuleQuery(String name, String condition) {
       this(name, condition, "");
     }
 

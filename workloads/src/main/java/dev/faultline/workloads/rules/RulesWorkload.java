@@ -12,7 +12,7 @@ import dev.faultline.workloads.generator.Generators;
 import dev.faultline.workloads.generator.OnDemandGenerator;
 import dev.faultline.workloads.generator.Step;
 import dev.faultline.workloads.rules.NamedOperation.Change;
-import dev.faultline.workloads.rules.NamedOperation.Question;
+import dev.faultline.workloads.rules.NamedOperation.RuleQuery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -105,8 +105,8 @@ public record RulesWorkload(List<ChangeType> changes, List<Rule> rules) implemen
   public record Rule(
       String name, Condition condition, boolean holdsAlways, Duration settleTime, String role) {
 
-    private Question query() {
-      return new Question(name, condition.text(), role);
+    private RuleQuery query() {
+      return new RuleQuery(name, condition.text(), role);
     }
   }
 
@@ -122,7 +122,7 @@ public record RulesWorkload(List<ChangeType> changes, List<Rule> rules) implemen
 
   @Override
   public Set<Class<? extends Operation>> needs() {
-    return new LinkedHashSet<>(List.of(Change.class, Question.class));
+    return new LinkedHashSet<>(List.of(Change.class, RuleQuery.class));
   }
 
   @Override
@@ -164,7 +164,7 @@ public record RulesWorkload(List<ChangeType> changes, List<Rule> rules) implemen
 
   @Override
   public Generator finalPhase(List<String> nodes, Collection<String> keys) {
-    SortedMap<Duration, List<Question>> byDelay = new TreeMap<>();
+    SortedMap<Duration, List<RuleQuery>> byDelay = new TreeMap<>();
     for (Rule rule : rules) {
       byDelay.computeIfAbsent(rule.settleTime(), unused -> new ArrayList<>()).add(rule.query());
     }

@@ -40,7 +40,7 @@ class EtcdWatchTest {
 
   private static Session session(boolean bookmark) {
     return new Session(
-        new RevisionOperation.Follow("k", 5, false, 2, Duration.ofHours(1), bookmark));
+        new RevisionOperation.TimedWatch("k", 5, false, 2, Duration.ofHours(1), bookmark));
   }
 
   private CompletableFuture<EndReason> follow(Session session) {

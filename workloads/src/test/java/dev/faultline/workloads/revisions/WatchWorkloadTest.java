@@ -15,7 +15,7 @@ import dev.faultline.workloads.generator.GeneratorSimulation.Answer;
 import dev.faultline.workloads.generator.GeneratorSimulation.Performed;
 import dev.faultline.workloads.generator.Invocation;
 import dev.faultline.workloads.revisions.RevisionOperation.Change;
-import dev.faultline.workloads.revisions.RevisionOperation.Follow;
+import dev.faultline.workloads.revisions.RevisionOperation.TimedWatch;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +43,7 @@ class WatchWorkloadTest {
           case Change change -> new Outcome.Ok(change.value(), meta(++revision));
           case PaddedChange change -> new Outcome.Ok(change.value(), meta(++revision));
           case PollWatches poll -> new Outcome.Ok(oneEventEach(poll), null);
-          case Follow watch ->
+          case TimedWatch watch ->
               new Outcome.Ok(
                   Json.array(Json.array(Json.of(watch.startRevision()), new Json.Obj(Map.of()))),
                   null);
@@ -94,11 +94,12 @@ class WatchWorkloadTest {
       if (each.operation().f().equals("read")) {
         assertThat(next).doesNotContainKey(thread);
         next.put(thread, RevisionOperation.revision(each.outcome()) + 1);
-      } else if (each.operation() instanceof Follow watch) {
+      } else if (each.operation() instanceof TimedWatch watch) {
         assertThat(next).containsKey(thread);
         watches++;
         resumed += Long.valueOf(watch.startRevision()).equals(next.get(thread)) ? 1 : 0;
-        next.merge(thread, Follow.nextRevision(each.outcome(), watch.startRevision()), Math::max);
+        next.merge(
+            thread, TimedWatch.nextRevision(each.outcome(), watch.startRevision()), Math::max);
       }
     }
     assertThat(watches).isGreaterThan(1_000);
@@ -147,9 +148,10 @@ class WatchWorkloadTest {
         .containsExactlyInAnyOrder("read", "read", "watch", "watch");
     assertThat(performed)
         .extracting(Performed::operation)
-        .filteredOn(Follow.class::isInstance)
+        .filteredOn(TimedWatch.class::isInstance)
         .allMatch(watch ->
-            ((Follow) watch).startRevision() == 4_000 - WatchWorkloadTemplate.RETAINED_REVISIONS);
+            ((TimedWatch) watch).startRevision()
+                == 4_000 - WatchWorkloadTemplate.RETAINED_REVISIONS);
   }
 
   private static <T> List<T> operations(List<Performed> performed, Class<T> type) {

@@ -59,6 +59,6 @@ class RulesWorkloadTest {
 
   @Test
   void aQueryToAnotherRoleDoesNotProbeTheClientsNodes() {
-    assertThat(workload.probe()).contains(new NamedOperation.Question("stored", ONCE.text()));
+    assertThat(workload.probe()).contains(new NamedOperation.RuleQuery("stored", ONCE.text()));
   }
 }

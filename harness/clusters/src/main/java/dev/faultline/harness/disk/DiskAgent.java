@@ -37,19 +37,19 @@ public final class DiskAgent {
      * Announces that the node is about to start, unless it is already running. Returns the number
      * of its incarnation.
      */
-    BEGINS,
+    BEGIN_INCARNATION,
     /**
      * Asks whether the disk returned an injected error to the incarnation with the given number.
      */
-    IS_TO_BLAME,
+    HAD_INJECTED_ERROR,
     /** Reports that the node has been killed. */
-    IS_GONE,
+    NODE_KILLED,
     /** Deletes all of the node's files, durably. */
     ERASE,
     /** Sets the disk's fault {@linkplain #encode state}. */
-    BECOME,
+    SET_STATE,
     /** Probes the disk and returns the observed state. */
-    TRY_OUT
+    PROBE
   }
 
   /**
@@ -137,16 +137,16 @@ public final class DiskAgent {
 
   private String handle(Request request, String argument) throws IOException {
     return switch (request) {
-      case BEGINS -> {
+      case BEGIN_INCARNATION -> {
         if (injectedErrorByIncarnation.isEmpty() || !isNodeRunning.getAsBoolean()) {
           injectedErrorByIncarnation.add(disk.beginIncarnation());
         }
         yield Integer.toString(injectedErrorByIncarnation.size() - 1);
       }
-      case IS_TO_BLAME ->
+      case HAD_INJECTED_ERROR ->
           Boolean.toString(
               injectedErrorByIncarnation.get(Integer.parseInt(argument)).getAsBoolean());
-      case IS_GONE -> {
+      case NODE_KILLED -> {
         disk.onNodeKilled();
         yield "";
       }
@@ -154,11 +154,11 @@ public final class DiskAgent {
         disk.erase();
         yield "";
       }
-      case BECOME -> {
+      case SET_STATE -> {
         disk.setState(decode(argument), isNodeRunning);
         yield "";
       }
-      case TRY_OUT -> encode(disk.probe(isNodeRunning.getAsBoolean()));
+      case PROBE -> encode(disk.probe(isNodeRunning.getAsBoolean()));
     };
   }
 

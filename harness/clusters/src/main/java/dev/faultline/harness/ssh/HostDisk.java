@@ -39,7 +39,7 @@ final class HostDisk {
 
   /** Registers a start of the node. The result tells whether a disk fault caused its exit. */
   synchronized BooleanSupplier onNodeStart() throws IOException {
-    String incarnation = callAgent(Request.BEGINS, "");
+    String incarnation = callAgent(Request.BEGIN_INCARNATION, "");
     Process agentAtStart = agent;
     return () -> causedExit(agentAtStart, incarnation);
   }
@@ -50,7 +50,7 @@ final class HostDisk {
    */
   private synchronized boolean causedExit(Process agentAtStart, String incarnation) {
     try {
-      return Boolean.parseBoolean(callAgent(agentAtStart, Request.IS_TO_BLAME, incarnation));
+      return Boolean.parseBoolean(callAgent(agentAtStart, Request.HAD_INJECTED_ERROR, incarnation));
     } catch (IOException unused) {
       return true;
     }
@@ -58,7 +58,7 @@ final class HostDisk {
 
   /** Reports that the node is down, so that unsynced writes can be discarded. */
   synchronized void onNodeExit() throws IOException {
-    callAgent(Request.IS_GONE, "");
+    callAgent(Request.NODE_KILLED, "");
   }
 
   /** Deletes the node's files so that no power loss brings them back. The node must be down. */
@@ -68,11 +68,11 @@ final class HostDisk {
 
   synchronized void setState(DiskState next) throws IOException {
     state = next;
-    callAgent(Request.BECOME, DiskAgent.encode(next));
+    callAgent(Request.SET_STATE, DiskAgent.encode(next));
   }
 
   synchronized DiskState probe() throws IOException {
-    return DiskAgent.decode(callAgent(Request.TRY_OUT, ""));
+    return DiskAgent.decode(callAgent(Request.PROBE, ""));
   }
 
   /**
@@ -84,7 +84,7 @@ final class HostDisk {
       host.awaitConnection();
       host.call("unmount_disk");
       agent = startAgent();
-      callAgent(agent, Request.BECOME, DiskAgent.encode(state));
+      callAgent(agent, Request.SET_STATE, DiskAgent.encode(state));
     }
     return callAgent(agent, request, argument);
   }

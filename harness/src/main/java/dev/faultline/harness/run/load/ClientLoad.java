@@ -89,7 +89,7 @@ public final class ClientLoad {
             scenario.seed().fork("clients").random());
     interpreter.observe(finished -> {
       // A query that another role answers shows nothing about the client's node.
-      if (!(finished.operation() instanceof NamedOperation.Question query)
+      if (!(finished.operation() instanceof NamedOperation.RuleQuery query)
           || query.role().isEmpty()) {
         observer.accept(finished);
       }

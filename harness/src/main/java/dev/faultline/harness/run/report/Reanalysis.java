@@ -115,11 +115,11 @@ public final class Reanalysis {
             : Optional.empty();
     return new RunMetadata(
         scenario,
-        storedSummary.map(RunSummary::system).orElseGet(() -> systemName(scenario)),
-        storedSummary.map(RunSummary::links),
-        storedSummary.map(RunSummary::systemVersion),
+        storedSummary.map(run -> run.deployment().system()).orElseGet(() -> systemName(scenario)),
+        storedSummary.map(run -> run.deployment().links()),
+        storedSummary.map(run -> run.deployment().systemVersion()),
         new PlanSource.InFile(directory.planJson()).plan().kinds(),
-        storedSummary.map(RunSummary::faultline).orElse(RunMetadata.VERSION),
+        storedSummary.map(RunSummary::faultlineVersion).orElse(RunMetadata.VERSION),
         storedSummary
             .map(RunSummary::started)
             .orElse(Files.getLastModifiedTime(directory.scenarioYaml()).toInstant()),
@@ -138,8 +138,9 @@ public final class Reanalysis {
    */
   private static List<String> reproduceCommands(RunSummary storedSummary) {
     boolean refersToStoredFiles =
-        storedSummary.again().stream().anyMatch(STORED_SCENARIO_REFERENCE.asPredicate());
-    return refersToStoredFiles ? List.of() : storedSummary.again();
+        storedSummary.reproduceCommands().stream()
+            .anyMatch(STORED_SCENARIO_REFERENCE.asPredicate());
+    return refersToStoredFiles ? List.of() : storedSummary.reproduceCommands();
   }
 
   /**

@@ -65,12 +65,13 @@ public record RunReport(
         metadata.faultlineVersion(),
         metadata.started(),
         metadata.elapsed().toNanos(),
-        metadata.system(),
-        metadata.systemVersion().orElse(null),
-        metadata.scenario().cluster().kind().label(),
-        metadata.linkBackend().orElse(null),
-        metadata.scenario().cluster().options().deviation().orElse(null),
-        metadata.scenario().cluster().nodeNames(),
+        new RunSummary.Deployment(
+            metadata.system(),
+            metadata.systemVersion().orElse(null),
+            metadata.scenario().cluster().kind().label(),
+            metadata.linkBackend().orElse(null),
+            metadata.scenario().cluster().options().deviation().orElse(null),
+            metadata.scenario().cluster().nodeNames()),
         metadata.scenario().workload(),
         Stream.concat(metadata.faults().stream().map(FaultKind::label), externalFaultKinds(nemesis))
             .distinct()
@@ -78,10 +79,11 @@ public record RunReport(
         verdict.word(),
         reason(),
         exitCode.status(),
-        OutcomeCounts.of(history),
-        history.keyCount() - 1,
-        leaders == 0 ? null : leaders - 1,
-        recoveryNanos(nemesis),
+        new RunSummary.Measurements(
+            OutcomeCounts.of(history),
+            history.keyCount() - 1,
+            leaders == 0 ? null : leaders - 1,
+            recoveryNanos(nemesis)),
         metadata.health(),
         metadata.reproduceCommands().isEmpty()
             ? List.of(reproduceCommand())

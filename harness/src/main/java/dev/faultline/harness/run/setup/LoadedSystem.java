@@ -328,7 +328,7 @@ record LoadedSystem(
   private static String supportedWorkloads(Set<Class<? extends Operation>> supported) {
     WorkloadCatalog catalog = WorkloadCatalog.ofClassPath();
     List<String> possible = new ArrayList<>();
-    if (supported.contains(NamedOperation.Question.class)) {
+    if (supported.contains(NamedOperation.RuleQuery.class)) {
       possible.add(RulesWorkload.NAME);
     }
     for (WorkloadFactory factory : catalog.all()) {

@@ -37,7 +37,9 @@ class ReanalysisTest {
         .ignoringFields("recheck", "recoveryNanos")
         .isEqualTo(before);
     // The first release omitted the time that healing itself took.
-    assertThat(after.recoveryNanos()).isEqualTo(90_325_287L).isGreaterThan(before.recoveryNanos());
+    assertThat(after.measurements().recoveryNanos())
+        .isEqualTo(90_325_287L)
+        .isGreaterThan(before.measurements().recoveryNanos());
     assertThat(RunResults.read(run.resolve("results.json")).errorTable()).isNotEmpty();
   }
 
@@ -58,13 +60,13 @@ class ReanalysisTest {
     Path run = killed();
     RunSummary summary = Reanalysis.of(run).summary();
 
-    assertThat(summary.again())
+    assertThat(summary.reproduceCommands())
         .containsExactly("./faultline run -f '" + run.resolve("scenario.yaml") + "'");
 
-    assertThat(summary.recheck()).isEqualTo("./faultline analyze '" + run + "'");
+    assertThat(summary.recheckCommand()).isEqualTo("./faultline analyze '" + run + "'");
     summary.write(run.resolve("run.json"));
     Path moved = Files.move(run, scratch.resolve("elsewhere"));
-    assertThat(Reanalysis.of(moved).summary().again().getFirst())
+    assertThat(Reanalysis.of(moved).summary().reproduceCommands().getFirst())
         .as("a run that was moved, or fetched from another machine")
         .startsWith("./faultline run -f " + moved.resolve("scenario.yaml"));
     assertThat(summary.clock())

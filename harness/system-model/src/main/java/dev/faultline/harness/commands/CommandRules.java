@@ -14,11 +14,11 @@ public final class CommandRules {
   /** The stages of a run, in order. A run ends in one of the last two. */
   public enum Stage {
     /** The system is ready, and no faults have been injected. */
-    BEGINNING,
+    SETUP,
     /** Faults are injected and drivers run. */
     DRIVING,
     /** Running commands are allowed to finish, and no new ones start. */
-    ENDING,
+    DRAINING,
     /** All faults are healed, and the drivers were stopped. */
     AFTER_FAULTS,
     /** All faults are healed, and the drivers finished on their own. */
@@ -28,7 +28,7 @@ public final class CommandRules {
   private final List<TestCommand> commands;
   private final List<TestCommand> running = new ArrayList<>();
   private final Set<TestCommand> started = new HashSet<>();
-  private Stage stage = Stage.BEGINNING;
+  private Stage stage = Stage.SETUP;
 
   /** Creates the rules for the {@code commands} of one template, none of which is running. */
   public CommandRules(List<TestCommand> commands) {
@@ -54,7 +54,7 @@ public final class CommandRules {
 
   private boolean mayStart(TestCommand command) {
     return switch (command.kind()) {
-      case FIRST -> stage == Stage.BEGINNING && noneStartedOfKind(CommandKind.FIRST);
+      case FIRST -> stage == Stage.SETUP && noneStartedOfKind(CommandKind.FIRST);
       case PARALLEL_DRIVER ->
           stage == Stage.DRIVING
               && noneStartedOfKind(CommandKind.SINGLETON_DRIVER)

@@ -186,7 +186,7 @@ public final class TestCommandScheduler {
     if (!waitsForDrivers) {
       return endAll(Stage.AFTER_FAULTS);
     }
-    rules.enter(Stage.ENDING);
+    rules.enter(Stage.DRAINING);
     CompletableFuture<Boolean> inTime = new CompletableFuture<>();
     Scheduler.Timer timeout = scheduler.after(timeoutNanos, () -> inTime.complete(false));
     var unused = whenIdle().thenAccept(ended -> inTime.complete(true));

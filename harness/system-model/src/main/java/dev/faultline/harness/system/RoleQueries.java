@@ -102,7 +102,7 @@ public record RoleQueries(Map<String, Target> targets) {
 
     @Override
     public CompletionStage<Outcome> invoke(Operation operation) {
-      if (!(operation instanceof NamedOperation.Question query) || query.role().isEmpty()) {
+      if (!(operation instanceof NamedOperation.RuleQuery query) || query.role().isEmpty()) {
         lastQueriedNode = null;
         return delegate.invoke(operation);
       }

@@ -81,7 +81,7 @@ class CommandRulesTest {
     rules.markStarted(SERIAL);
     rules.markStarted(ANYTIME);
     assertThat(rules.startable()).containsExactly(ANYTIME);
-    rules.enter(Stage.ENDING);
+    rules.enter(Stage.DRAINING);
     assertThat(rules.startable()).isEmpty();
   }
 
@@ -111,8 +111,7 @@ class CommandRulesTest {
   @Test
   void aRunDoesNotGoBack() {
     rules.enter(Stage.DRIVING);
-    assertThatThrownBy(() -> rules.enter(Stage.BEGINNING))
-        .isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> rules.enter(Stage.SETUP)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> rules.markStarted(FINALLY))
         .isInstanceOf(IllegalArgumentException.class);
   }

@@ -203,7 +203,7 @@ final class HttpOperation {
             .map(outcomeMapper::withValuePointer)
             .orElse(outcomeMapper)
             .outcome(operation, response);
-    return operation instanceof NamedOperation.Question && outcome instanceof Outcome.Ok ok
+    return operation instanceof NamedOperation.RuleQuery && outcome instanceof Outcome.Ok ok
         ? new Outcome.Ok(
             ok.value(),
             RulesChecker.meta(request.method() + " " + request.path(), request.value().orElse("")))

@@ -82,7 +82,7 @@ record HttpOutcomeMapper(
    */
   Outcome outcome(Operation operation, HttpReply response) {
     boolean wantsList =
-        operation instanceof NamedOperation.Question question && question.expectsList();
+        operation instanceof NamedOperation.RuleQuery question && question.expectsList();
     if (missing.contains(response) && operation.isReadOnly() && !wantsList) {
       return new Outcome.Ok(Json.NULL, null);
     }

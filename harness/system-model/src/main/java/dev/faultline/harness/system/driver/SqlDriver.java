@@ -487,7 +487,7 @@ public record SqlDriver(
      */
     private Outcome perform(Connection database, NamedOperation operation, boolean isAtomic)
         throws SQLException {
-      if (operation instanceof NamedOperation.Question question
+      if (operation instanceof NamedOperation.RuleQuery question
           && !question.role().isEmpty()
           && isLeader != null
           && nodes.size() > 1
@@ -503,7 +503,7 @@ public record SqlDriver(
           if (statement.execute()) {
             ResultSet rows = statement.getResultSet();
             result =
-                operation instanceof NamedOperation.Question question && question.expectsList()
+                operation instanceof NamedOperation.RuleQuery question && question.expectsList()
                     ? firstColumn(rows)
                     : firstValue(rows);
             query = each.sql();

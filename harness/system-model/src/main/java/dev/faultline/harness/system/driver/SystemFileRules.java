@@ -48,7 +48,7 @@ public record SystemFileRules(RulesWorkload workload, Map<String, Command> comma
 
   /** The additional operation types that clients of a system with rules support. */
   static final List<Class<? extends Operation>> OPERATIONS =
-      List.of(NamedOperation.Change.class, NamedOperation.Question.class);
+      List.of(NamedOperation.Change.class, NamedOperation.RuleQuery.class);
 
   /** The standard operations, whose names are reserved. They are defined elsewhere in the file. */
   private static final List<String> STANDARD_OPERATIONS = List.of("read", "write", "cas", "append");

@@ -316,7 +316,7 @@ class HttpDriverTest {
     status = code;
     answer = body;
 
-    Outcome outcome = perform(new NamedOperation.Question("all", "each order.id exactly once"));
+    Outcome outcome = perform(new NamedOperation.RuleQuery("all", "each order.id exactly once"));
 
     assertThat(outcome instanceof Outcome.Ok ok ? JsonWriter.toString(ok.value()) : null)
         .isEqualTo(list);

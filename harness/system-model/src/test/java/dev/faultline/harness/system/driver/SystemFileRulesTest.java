@@ -17,7 +17,7 @@ import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.rules.NamedOperation.Change;
-import dev.faultline.workloads.rules.NamedOperation.Question;
+import dev.faultline.workloads.rules.NamedOperation.RuleQuery;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -62,22 +62,22 @@ class SystemFileRulesTest {
     SystemUnderTest bank = read(BANK);
     var nodes = Map.of("n1", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
     try (ClientFactory clients = bank.clients(nodes, Duration.ofSeconds(20))) {
-      assertThat(clients.supports()).containsExactlyInAnyOrder(Change.class, Question.class);
+      assertThat(clients.supports()).containsExactlyInAnyOrder(Change.class, RuleQuery.class);
       Client client = clients.open("n1").toCompletableFuture().join();
-      assertThat(invoke(client, new Question("no-debts", ">= 0"))).isEqualTo(ok("0", "min"));
+      assertThat(invoke(client, new RuleQuery("no-debts", ">= 0"))).isEqualTo(ok("0", "min"));
       Change transfer = transfer(1, 2, 4);
       assertThat(invoke(client, transfer)).isEqualTo(new Outcome.Ok(transfer.value(), null));
-      assertThat(invoke(client, new Question("no-debts", ">= 0"))).isEqualTo(ok("4", "min"));
+      assertThat(invoke(client, new RuleQuery("no-debts", ">= 0"))).isEqualTo(ok("4", "min"));
 
       assertThat(invoke(client, transfer(2, 1, 5)))
           .as("the second account has 4, so that the first gets nothing")
           .isInstanceOfSatisfying(
               Outcome.Fail.class, refused -> assertThat(refused.error().definite()).isTrue());
-      assertThat(invoke(client, new Question("ids", "each open.id exactly once")))
+      assertThat(invoke(client, new RuleQuery("ids", "each open.id exactly once")))
           .isInstanceOfSatisfying(
               Outcome.Ok.class,
               ok -> assertThat(ok.value()).isEqualTo(Json.array(Json.of(1), Json.of(2))));
-      assertThat(invoke(client, new Question("total", "10"))).isEqualTo(ok("10", "sum"));
+      assertThat(invoke(client, new RuleQuery("total", "10"))).isEqualTo(ok("10", "sum"));
     }
   }
 
@@ -107,7 +107,7 @@ class SystemFileRulesTest {
   void aRuleQueriesThePrimaryOfAnotherRole() throws Exception {
     Map<String, InetSocketAddress> nodes =
         Map.of("db1", Loopback.at(1), "db2", Loopback.at(2), "app1", Loopback.at(3));
-    Question query = new Question("stored", "each order.id exactly once", "db");
+    RuleQuery query = new RuleQuery("stored", "each order.id exactly once", "db");
     try (ClientFactory clients = read(SHOP).clients(nodes, Duration.ofSeconds(20))) {
       Client client = clients.open("app1").toCompletableFuture().join();
 
@@ -146,7 +146,7 @@ class SystemFileRulesTest {
   void rulesAreTheDefaultWorkload() throws Exception {
     Workload workload = read(BANK).rules().orElseThrow();
     assertThat(workload.functions()).containsExactly("transfer", "expect");
-    assertThat(workload.probe()).contains(new Question("no-debts", ">= 0"));
+    assertThat(workload.probe()).contains(new RuleQuery("no-debts", ">= 0"));
     Path file = directory.resolve("bank.yaml");
     assertThat(run(file, "workload")).isEqualTo("rules");
     Files.writeString(file, BANK + "run: {nodes: 1, workload: register}\n");

@@ -33,9 +33,9 @@ public final class UnixSocket extends Descriptor {
     /** SOCK_STREAM: connection-oriented, without message boundaries. */
     STREAM,
     /** SOCK_DGRAM: connectionless, with message boundaries. */
-    DATAGRAMS,
+    DGRAM,
     /** SOCK_SEQPACKET: connection-oriented, with message boundaries. */
-    PACKETS
+    SEQPACKET
   }
 
   /** The credentials that SO_PEERCRED reports, as in {@code struct ucred}. */
@@ -119,7 +119,7 @@ public final class UnixSocket extends Descriptor {
   }
 
   public boolean isConnectionOriented() {
-    return kind != Kind.DATAGRAMS;
+    return kind != Kind.DGRAM;
   }
 
   @Override

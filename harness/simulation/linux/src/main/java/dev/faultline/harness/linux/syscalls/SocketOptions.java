@@ -134,8 +134,8 @@ final class SocketOptions implements SyscallHandler {
           intValue(
               switch (socket.kind()) {
                 case STREAM -> SOCK_STREAM;
-                case DATAGRAMS -> SOCK_DGRAM;
-                case PACKETS -> SOCK_SEQPACKET;
+                case DGRAM -> SOCK_DGRAM;
+                case SEQPACKET -> SOCK_SEQPACKET;
               });
       case SO_ERROR -> intValue(socket.takeError());
       case SO_ACCEPTCONN -> intValue(socket.isListening() ? 1 : 0);

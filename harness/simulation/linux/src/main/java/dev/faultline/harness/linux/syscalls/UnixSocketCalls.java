@@ -38,8 +38,8 @@ final class UnixSocketCalls implements SyscallHandler {
   private static UnixSocket.@Nullable Kind kindOf(long type) {
     return switch ((int) type & SOCK_TYPE_MASK) {
       case SOCK_STREAM -> UnixSocket.Kind.STREAM;
-      case SOCK_DGRAM -> UnixSocket.Kind.DATAGRAMS;
-      case SOCK_SEQPACKET -> UnixSocket.Kind.PACKETS;
+      case SOCK_DGRAM -> UnixSocket.Kind.DGRAM;
+      case SOCK_SEQPACKET -> UnixSocket.Kind.SEQPACKET;
       default -> null;
     };
   }
