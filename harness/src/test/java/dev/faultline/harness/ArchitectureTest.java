@@ -2,6 +2,7 @@ package dev.faultline.harness;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
@@ -19,6 +20,10 @@ import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.etcd.EtcdServer;
+import dev.faultline.harness.system.file.Systems;
+import dev.faultline.harness.system.model.SystemAdapter;
 import java.net.InetAddress;
 import java.util.stream.Stream;
 
@@ -160,6 +165,8 @@ class ArchitectureTest {
           .definedBy(SYSTEM + ".etcd")
           .layer("machine")
           .definedBy(SYSTEM + ".machine")
+          .layer("model")
+          .definedBy(SYSTEM + ".model")
           .layer("system")
           .definedBy(SYSTEM)
           .layer("blocking")
@@ -172,8 +179,34 @@ class ArchitectureTest {
           .mayOnlyBeAccessedByLayers("file")
           .whereLayer("machine")
           .mayOnlyBeAccessedByLayers("file", "etcd")
+          .whereLayer("model")
+          .mayOnlyBeAccessedByLayers("file", "driver", "etcd")
           .whereLayer("system")
-          .mayOnlyBeAccessedByLayers("file", "driver", "etcd", "machine");
+          .mayOnlyBeAccessedByLayers("file", "driver", "etcd", "machine", "model");
+
+  /** Only the stable API, its implementations and the two classes that load them use that API. */
+  @ArchTest
+  static final ArchRule SYSTEMS_ARE_USED_THROUGH_THEIR_DESCRIPTION =
+      ArchRuleDefinition.noClasses()
+          .that(
+              not(
+                  assignableTo(SystemUnderTest.class)
+                      .or(
+                          belongToAnyOf(
+                              SystemUnderTest.class, SystemAdapter.class, Systems.class))))
+          .should()
+          .dependOnClassesThat(type(SystemUnderTest.class));
+
+  /** A file becomes a description directly, and never by way of the stable API. */
+  @ArchTest
+  static final ArchRule ONLY_SYSTEMS_WRITTEN_IN_JAVA_IMPLEMENT_THE_STABLE_API =
+      ArchRuleDefinition.classes()
+          .that()
+          .areAssignableTo(SystemUnderTest.class)
+          .and()
+          .resideOutsideOfPackage(SYSTEM)
+          .should()
+          .beAssignableTo(EtcdServer.class);
 
   private static String[] harness(String... packages) {
     return Stream.of(packages)

@@ -4,12 +4,13 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.NodeProvisioning;
+import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -78,10 +79,9 @@ final class ChaosTestExtension
    * Detects a missing executable by asking the system for a node's command line, which makes it
    * locate the executable. Starts nothing.
    */
-  private static String missingProgram(SystemUnderTest system, Scenario scenario) {
+  private static String missingProgram(SystemDescription system, Scenario scenario) {
     ClusterSettings cluster = scenario.cluster();
-    if (cluster.options().program().isPresent()
-        || scenario.system() instanceof SystemChoice.Composed) {
+    if (cluster.options().program().isPresent() || system.has(ComposeProject.class)) {
       return ""; // A missing build or a wrong kind of cluster must fail the test.
     }
     try {

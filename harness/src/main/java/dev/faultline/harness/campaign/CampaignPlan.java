@@ -341,7 +341,8 @@ public final class CampaignPlan {
         || RunSetup.querySystem(
             scenario,
             system ->
-                system.deviations().stream().anyMatch(bug -> bug.name().equals(deviation.get())));
+                system.info().deviations().stream()
+                    .anyMatch(bug -> bug.name().equals(deviation.get())));
   }
 
   /** Skips the optional configurations whose engine or images are missing. Pulls nothing. */

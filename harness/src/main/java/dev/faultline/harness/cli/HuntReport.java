@@ -98,7 +98,8 @@ record HuntReport(
           .ifPresent(text -> lines.add("code coverage: " + text));
       if (!isInjected
           && common != null
-          && RunSetup.querySystem(common, RaftSystem.class::isInstance)) {
+          && RunSetup.querySystem(
+              common, system -> !system.hasNamedRoles() && system.driver() instanceof RaftSystem)) {
         DetectionRates rates = DetectionRates.measured();
         lines.add(
             "a hunt of this length typically finds %s of the server's %s injectable bugs"

@@ -15,6 +15,8 @@ import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.Systems;
+import dev.faultline.harness.system.model.SystemDescription;
+import dev.faultline.harness.system.model.SystemInfo;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
 import java.io.IOException;
@@ -120,7 +122,7 @@ final class ListCommand extends FaultlineCommand {
                   .with(
                       ClusterSettings.PLUGIN,
                       plugins.stream().map(Path::toString).collect(Collectors.joining(","))));
-      faults.addAll(RunSetup.querySystem(scenario, SystemUnderTest::faults));
+      faults.addAll(RunSetup.querySystem(scenario, SystemDescription::faults));
     }
     ServiceLoader.load(FaultProvider.class, loader).forEach(faults::add);
     return faults;
@@ -169,7 +171,7 @@ final class ListCommand extends FaultlineCommand {
         rows.putAll(BuiltInSystems.descriptions());
       }
       case DEVIATIONS -> {
-        for (SystemUnderTest system : Systems.discover(loader).all()) {
+        for (SystemInfo system : Systems.discover(loader).all()) {
           for (SystemUnderTest.KnownBug bug : system.deviations()) {
             // raft-server has the same deviations as raft.
             rows.putIfAbsent(bug.name(), bug.summary() + systemHint(system));
@@ -179,7 +181,7 @@ final class ListCommand extends FaultlineCommand {
     }
   }
 
-  private static String systemHint(SystemUnderTest system) {
+  private static String systemHint(SystemInfo system) {
     return system.name().equals(ClusterSettings.SYSTEM.defaultText())
         ? ""
         : " (--system " + system.name() + ")";

@@ -7,6 +7,7 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.Systems;
+import dev.faultline.harness.system.model.SystemInfo;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.workloads.WorkloadFactory;
 import java.util.stream.Stream;
@@ -27,7 +28,7 @@ final class OptionValues {
       case "system" ->
           () ->
               Stream.concat(
-                      Systems.ofClassPath().all().stream().map(SystemUnderTest::name),
+                      Systems.ofClassPath().all().stream().map(SystemInfo::name),
                       BuiltInSystems.descriptions().keySet().stream())
                   .iterator();
       case "workload" -> () -> Workloads.ALL.stream().map(WorkloadFactory::name).iterator();

@@ -18,7 +18,7 @@ import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.Simulator;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.fault.Variant;
@@ -177,7 +177,7 @@ public record ComparisonPlan(
     for (ComparedSystem compared : systems) {
       Scenario scenario = Scenario.resolve(compared.applyTo(options));
       try (RunSetup setup = RunSetup.of(scenario)) {
-        SystemUnderTest system = setup.request().system();
+        SystemDescription system = setup.request().system();
         String name = compared.displayName(system.name());
         if (byName.put(name, compared) != null) {
           throw new UserError(

@@ -276,7 +276,7 @@ public final class ComparisonRunner {
     settings.put("heartbeat", options.heartbeat().toMillis() + " ms");
     settings.put("election timeout", options.electionTimeout().toMillis() + " ms");
     settings.put("client timeout", scenario.load().timeout().toMillis() + " ms");
-    settings.putAll(setup.request().system().facts());
+    settings.putAll(setup.request().system().info().facts());
     return settings;
   }
 }

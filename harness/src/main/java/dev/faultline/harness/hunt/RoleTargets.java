@@ -39,7 +39,7 @@ record RoleTargets(List<FaultSpec> faults) implements Strategy {
     Scenario scenario = Scenario.resolve(space.given());
     return scenario.system().roles().isEmpty()
         ? Roles.single(List.of())
-        : RunSetup.querySystem(scenario, system -> system.roles(scenario.cluster().nodeNames()));
+        : RunSetup.querySystem(scenario, system -> system.layoutOf(scenario.cluster().nodeNames()));
   }
 
   /** Lists the faults for {@code roles} whose kinds are {@code allowed}. */

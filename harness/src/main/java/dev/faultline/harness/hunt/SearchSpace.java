@@ -142,7 +142,9 @@ record SearchSpace(
     }
     if (!faults.isEmpty()
         && scenario.system().roles().isEmpty()
-        && RunSetup.querySystem(scenario, system -> system.peerRouting() == PeerRouting.DIRECT)) {
+        && RunSetup.querySystem(
+            scenario,
+            system -> system.clientRole().network().peerRouting() == PeerRouting.DIRECT)) {
       NETWORK_FAULTS.forEach(fault -> faults.putIfAbsent(fault.kind(), List.of(fault)));
     }
     return faults;

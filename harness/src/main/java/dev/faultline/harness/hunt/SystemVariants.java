@@ -10,10 +10,10 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.Variants;
 import dev.faultline.harness.system.Variants.Setting;
 import dev.faultline.harness.system.Variants.SnapshotRule;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
 import java.time.Duration;
@@ -133,7 +133,7 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
   }
 
   /** Runs the program with {@code argument} and the system's probe, if that is a flag. */
-  private static boolean accepts(SystemUnderTest system, SystemOptions options, String argument) {
+  private static boolean accepts(SystemDescription system, SystemOptions options, String argument) {
     List<String> probe = system.huntVariants().probe();
     if (probe.isEmpty() || !argument.startsWith("-")) {
       return true;

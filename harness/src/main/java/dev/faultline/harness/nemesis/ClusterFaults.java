@@ -9,7 +9,7 @@ import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.CustomFault;
@@ -85,7 +85,7 @@ public final class ClusterFaults implements CustomFaults {
       Scheduler loop,
       ManagedCluster cluster,
       Platform platform,
-      SystemUnderTest system,
+      SystemDescription system,
       List<FaultProvider> providers,
       Consumer<String> ledger) {
     this.loop = loop;
@@ -102,7 +102,7 @@ public final class ClusterFaults implements CustomFaults {
       Roles roles,
       Platform platform,
       Set<Capability> capabilities,
-      SystemUnderTest system,
+      SystemDescription system,
       List<FaultProvider> providers) {
     return new SupportedFaults(
         roles,
@@ -111,7 +111,7 @@ public final class ClusterFaults implements CustomFaults {
   }
 
   private static OfferedFault offer(
-      FaultProvider provider, Platform platform, SystemUnderTest system) {
+      FaultProvider provider, Platform platform, SystemDescription system) {
     return new OfferedFault(
         new CustomFault(provider.name()),
         provider.description(),
@@ -121,7 +121,7 @@ public final class ClusterFaults implements CustomFaults {
   }
 
   private static Optional<String> unsupportedReason(
-      FaultProvider provider, Platform platform, SystemUnderTest system) {
+      FaultProvider provider, Platform platform, SystemDescription system) {
     if (platform == Platform.IN_PROCESS_SIMULATOR) {
       return Optional.of("nothing from outside reaches the simulated nodes of " + system.name());
     }

@@ -239,7 +239,7 @@ final class LocalEnvironment implements RunEnvironment {
   @Override
   public String startupAdvice() {
     double average = OS_BEAN.getSystemLoadAverage();
-    String advice = request.system().adviceOnStart();
+    String advice = request.system().driver().adviceOnStart();
     return (advice.isEmpty() ? "" : advice + "\n")
         + "The nodes' logs are in "
         + directory.logs()

@@ -19,7 +19,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.StoredScenario;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary.RetainedData;
@@ -65,7 +65,7 @@ public record RunFiles(RunRequest request, RunListener listener) {
   }
 
   private static <T> T withSystem(
-      KeySweeper.SystemSource source, Function<SystemUnderTest, T> action) {
+      KeySweeper.SystemSource source, Function<SystemDescription, T> action) {
     String plugins = String.join(",", source.plugins().stream().map(Path::toString).toList());
     GivenOptions options =
         GivenOptions.ofOptions(

@@ -11,8 +11,8 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.SimulatorFault;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.Variants;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
@@ -107,7 +107,7 @@ final class ShrinkSearch {
                     .withDefaultsOf(scenario.system())
                     .text(ClusterSettings.NODES)
                     .stream(),
-                RunSetup.querySystem(scenario, SystemUnderTest::huntVariants).settings().stream()
+                RunSetup.querySystem(scenario, SystemDescription::huntVariants).settings().stream()
                     .filter(each ->
                         !each.isArgument() && each.names().contains(ClusterSettings.NODES.word()))
                     .flatMap(each -> each.values().stream()))

@@ -9,8 +9,8 @@ import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.machine.Program;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +29,7 @@ class LargeSystemsIT {
   @ValueSource(strings = {"consul", "mongodb", "patroni", "rabbitmq", "valkey-cluster"})
   void driversCompile(String name) {
     Scenario scenario = Scenario.resolve(GivenOptions.NONE.with(ClusterSettings.SYSTEM, name));
-    assertThat(RunSetup.querySystem(scenario, SystemUnderTest::name)).isEqualTo(name);
+    assertThat(RunSetup.querySystem(scenario, SystemDescription::name)).isEqualTo(name);
   }
 
   @Test

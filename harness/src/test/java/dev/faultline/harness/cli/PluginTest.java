@@ -132,7 +132,7 @@ class PluginTest {
                 Map.of(ClusterSettings.PLUGIN, jar.toString(), ClusterSettings.SYSTEM, "counted")));
     ClassLoader loader;
     try (RunSetup preparation = RunSetup.of(scenario, directory, List.of())) {
-      loader = preparation.request().system().getClass().getClassLoader();
+      loader = preparation.request().system().driver().getClass().getClassLoader();
       assertThat(PluggableRaft.loadings("plugged.Counted")).isEqualTo(1);
       assertThat(loader.getResource("plugged/Counted.class")).isNotNull();
     }

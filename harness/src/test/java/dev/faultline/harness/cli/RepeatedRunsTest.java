@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import dev.faultline.harness.scenario.WorkloadCatalog;
-import dev.faultline.harness.system.SimulatedSystem;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.Systems;
+import dev.faultline.harness.system.model.InProcessNodes;
+import dev.faultline.harness.system.model.SystemInfo;
 import dev.faultline.workloads.WorkloadFactory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,8 +98,8 @@ class RepeatedRunsTest {
   private static SortedMap<String, List<String>> runAll(Path directory, boolean watched)
       throws Exception {
     SortedMap<String, List<String>> runs = new TreeMap<>();
-    for (SystemUnderTest system : Systems.ofClassPath().all()) {
-      if (system instanceof SimulatedSystem) {
+    for (SystemInfo system : Systems.ofClassPath().all()) {
+      if (Systems.ofClassPath().named(system.name()).has(InProcessNodes.class)) {
         for (WorkloadFactory workload : WorkloadCatalog.ofClassPath().all()) {
           String name = system.name() + " " + workload.name();
           Path out = directory.resolve("of " + name);

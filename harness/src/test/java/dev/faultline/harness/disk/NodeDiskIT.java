@@ -17,6 +17,7 @@ import dev.faultline.harness.system.JavaSystem;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemAdapter;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -304,7 +305,7 @@ class NodeDiskIT {
             Map.of(),
             Optional.empty(),
             disk.dataDirectory().toString());
-    NodeProvisioning.writeFiles(system, node, SystemOptions.STANDARD);
+    NodeProvisioning.writeFiles(SystemAdapter.describe(system), node, SystemOptions.STANDARD);
     become(new DiskState(NONE, false, false, true), false);
     assertThat(read("conf/id")).isEqualTo("1");
   }

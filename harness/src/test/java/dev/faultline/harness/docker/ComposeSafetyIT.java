@@ -18,7 +18,7 @@ import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
 import java.io.IOException;
@@ -291,7 +291,7 @@ class ComposeSafetyIT {
   private ManagedCluster create(String text, List<String> nodes, boolean hasUpgrade)
       throws Exception {
     Path file = Files.writeString(project.resolve("compose.yaml"), text);
-    SystemUnderTest system =
+    SystemDescription system =
         ComposeFile.read(file, List.of("HERE=" + project)).system(getClass().getClassLoader());
     Upgrade toSameImage = new Upgrade(system, SystemOptions.STANDARD, "old", "new", nodes);
     return DockerCluster.create(

@@ -14,9 +14,9 @@ import dev.faultline.harness.commands.RunningCommand;
 import dev.faultline.harness.commands.TestCommand;
 import dev.faultline.harness.commands.TestCommandResult;
 import dev.faultline.harness.compose.ComposeFile;
-import dev.faultline.harness.compose.ComposedSystem;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
@@ -84,7 +84,8 @@ class ComposedClusterIT {
     command("first_look", "echo $FROM; touch $FAULTLINE_HISTORIES/one; cat /etc/hostname; exit 3");
     command("anytime_wait", "sleep 1000000 & wait");
     Files.writeString(directory.resolve("commands/finally_notes"), "not executable");
-    ComposedSystem system = ComposeFile.read(file, List.of()).system(getClass().getClassLoader());
+    SystemDescription system =
+        ComposeFile.read(file, List.of()).system(getClass().getClassLoader());
     Path logs = directory.resolve("logs");
     try (RunLedger ledger = RunLedger.open(directory.resolve("ledgers"), "test-composed")) {
       try (ManagedCluster cluster = create(system, ledger, logs)) {
@@ -154,7 +155,7 @@ class ComposedClusterIT {
     }
   }
 
-  private ManagedCluster create(ComposedSystem system, RunLedger ledger, Path logs)
+  private ManagedCluster create(SystemDescription system, RunLedger ledger, Path logs)
       throws Exception {
     return DockerCluster.create(
         new ClusterLayout(

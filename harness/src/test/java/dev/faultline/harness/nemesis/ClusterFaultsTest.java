@@ -12,6 +12,7 @@ import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.model.SystemAdapter;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Fault;
@@ -167,7 +168,12 @@ class ClusterFaultsTest {
         loop,
         cluster,
         new ClusterFaults(
-            loop, managed(), Platform.PROCESS, new RaftSystem(), List.of(fault), ledger::add),
+            loop,
+            managed(),
+            Platform.PROCESS,
+            SystemAdapter.describe(new RaftSystem()),
+            List.of(fault),
+            ledger::add),
         new FaultPlan(List.of(steps)),
         new FaultLog() {
           @Override

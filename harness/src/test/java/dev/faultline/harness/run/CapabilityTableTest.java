@@ -7,6 +7,7 @@ import dev.faultline.harness.cluster.CapabilityTable.Requirement;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.system.file.EtcdSystem;
+import dev.faultline.harness.system.model.SystemAdapter;
 import dev.faultline.nemeses.Capability;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -42,8 +43,12 @@ class CapabilityTableTest {
 
   @Test
   void theClocksOfHostsAreSetOnlyWithConsent() {
-    var without = new CapabilityTable(Platform.SSH, LinkBackend.DIRECT, new EtcdSystem(), false);
-    var with = new CapabilityTable(Platform.SSH, LinkBackend.DIRECT, new EtcdSystem(), true);
+    var without =
+        new CapabilityTable(
+            Platform.SSH, LinkBackend.DIRECT, SystemAdapter.describe(new EtcdSystem()), false);
+    var with =
+        new CapabilityTable(
+            Platform.SSH, LinkBackend.DIRECT, SystemAdapter.describe(new EtcdSystem()), true);
 
     assertThat(without.capabilities()).doesNotContain(Capability.CLOCK_SET);
     assertThat(without.unmet(Capability.CLOCK_SET)).containsExactly(Requirement.SET_CLOCKS);

@@ -1,8 +1,11 @@
 package dev.faultline.harness.compose;
 
+import com.google.common.collect.Sets;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.system.file.EmbeddedKeys;
 import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,6 +48,7 @@ public record ComposeFile(
   private static final String EXTENSION = "x-faultline";
   private static final String SETUP_COMPLETE = "setup-complete";
   private static final String CLIENTS = "clients";
+  private static final String ROLES = "roles";
   private static final String PROJECT_VARIABLE = "COMPOSE_PROJECT_NAME";
   private static final String PROFILES_VARIABLE = "COMPOSE_PROFILES";
 
@@ -128,7 +132,6 @@ public record ComposeFile(
             networks,
             volumes,
             new SecretReader(content, variables, volumes, warnings),
-            ports(settings),
             warnings);
     List<ServiceGroup> groups = new ArrayList<>();
     Map<String, Service> services =
@@ -178,7 +181,9 @@ public record ComposeFile(
         inactive.add(name);
       }
     }
-    Set<String> clients = clients(content.childMapping(EXTENSION, List.of()), active.keySet());
+    YamlNode.Mapping settings = content.childMapping(EXTENSION, List.of());
+    Set<String> clients = clients(settings, active.keySet());
+    checkRoles(settings, Sets.union(active.keySet(), inactive), clients);
     Dependencies dependencies = new Dependencies(containers, inactive, reader.warnings());
     Map<String, Service> services = new LinkedHashMap<>();
     for (Map.Entry<String, YamlNode.Mapping> entry : active.entrySet()) {
@@ -191,7 +196,8 @@ public record ComposeFile(
               containers.getOrDefault(name, List.of()),
               ServiceReader.tcpPorts(config),
               hasClients));
-      for (Service service : reader.read(name, config, dependencies.of(name, config), hasClients)) {
+      Map<String, Integer> ports = ports(hasClients ? settings : roleKeys(settings, name));
+      for (Service service : reader.read(name, config, dependencies.of(name, config), ports)) {
         if (services.put(service.name(), service) != null) {
           throw config.error(
               "'" + service.name() + "' names both a service and a replica; rename the service");
@@ -282,28 +288,57 @@ public record ComposeFile(
   }
 
   /** Returns the services as one system under test. */
-  public ComposedSystem system(ClassLoader loader) throws IOException {
+  public SystemDescription system(ClassLoader loader) throws IOException {
     Map<String, YamlNode.Entry> systemKeys = new LinkedHashMap<>(settings.entries());
-    systemKeys.keySet().removeAll(List.of(SETUP_COMPLETE, CLIENTS));
-    return new ComposedSystem(
-        SystemFile.fromEmbeddedKeys(
-            path, name, new YamlNode.Mapping(settings.location(), systemKeys), loader),
-        SystemFile.fromEmbeddedKeys(
-            path, name, new YamlNode.Mapping(settings.location(), Map.of()), loader),
-        services,
-        groups,
-        settings.value(SETUP_COMPLETE).map(ContainerSettings::isTrue),
-        warnings);
+    systemKeys.keySet().removeAll(List.of(SETUP_COMPLETE, CLIENTS, ROLES));
+    ComposeProject project =
+        new ComposeProject(
+            services,
+            groups,
+            settings.value(SETUP_COMPLETE).map(ContainerSettings::isTrue),
+            warnings);
+    return new ServiceRoles(this, project, loader)
+        .describe(new YamlNode.Mapping(settings.location(), systemKeys));
+  }
+
+  /** Returns the keys that describe a {@code service} which gets no clients; there may be none. */
+  static YamlNode.Mapping roleKeys(YamlNode.Mapping settings, String service) {
+    return settings.childMapping(ROLES, List.of()).childMapping(service, List.of());
+  }
+
+  /** Requires that {@code roles} describes only services that get no clients. */
+  private static void checkRoles(
+      YamlNode.Mapping settings, Set<String> services, Set<String> clients) {
+    settings
+        .childMapping(ROLES, List.of())
+        .entries()
+        .forEach((name, role) -> {
+          if (!services.contains(name)) {
+            throw new UserError(
+                role.location(),
+                "unknown service '" + name + "'" + NearestName.hintWithChoices(name, services));
+          }
+          if (clients.contains(name)) {
+            throw new UserError(
+                role.location(),
+                "'%s' gets clients, so the keys next to 'roles' describe it; list only the other services under 'clients'"
+                    .formatted(name));
+          }
+        });
   }
 
   /** Returns those of {@code nodes} that the workload's clients connect to. */
   public List<String> clientNodes(List<String> nodes) {
-    return ComposedSystem.clientNodes(groups, nodes);
+    return nodes.stream()
+        .filter(node ->
+            groups.stream()
+                .noneMatch(group -> !group.hasClients() && group.containers().contains(node)))
+        .toList();
   }
 
   /** Returns whether the file configures how Faultline's clients talk to the nodes. */
   public boolean hasClientConfig() {
-    return SystemFile.declaresApi(settings);
+    return EmbeddedKeys.declaresClient(settings);
   }
 
   /** Returns the file's default scenario options, if it has any. */

@@ -23,7 +23,6 @@ import java.util.regex.Pattern;
  * Turns the {@linkplain ServiceDefinitions definition} of a service into its containers.
  *
  * @param project the Compose project name
- * @param clientPorts the client and metrics ports, if the file sets them for the nodes with clients
  */
 record ServiceReader(
     String project,
@@ -31,7 +30,6 @@ record ServiceReader(
     NetworkReader networks,
     MountReader volumes,
     SecretReader secrets,
-    Map<String, Integer> clientPorts,
     Warnings warnings) {
 
   private static final Pattern PORT = Pattern.compile("(?:.*:)?(\\d{1,5})(?:-\\d+)?(?:/(\\w+))?");
@@ -55,10 +53,13 @@ record ServiceReader(
    * Returns one container for each replica of the service.
    *
    * @param startsAfter the containers that it depends on
-   * @param hasClients whether the ports under {@code x-faultline} apply to it
+   * @param ports its client and metrics ports, if {@code x-faultline} sets them
    */
   List<Service> read(
-      String name, YamlNode.Mapping config, Map<String, Milestone> startsAfter, boolean hasClients)
+      String name,
+      YamlNode.Mapping config,
+      Map<String, Milestone> startsAfter,
+      Map<String, Integer> ports)
       throws IOException {
     ComposeKeys.check(config, warnings);
     Optional<YamlNode.Text> reference = config.text("image");
@@ -72,7 +73,7 @@ record ServiceReader(
     }
     List<ServiceFile> files = new ArrayList<>();
     secrets.read(config, isolation, mounts, files);
-    Map<String, Integer> ports = hasClients ? clientPorts : Map.of();
+
     int client = ports.getOrDefault("client", tcpPorts(config).stream().findFirst().orElse(0));
     ContainerImage image =
         new ContainerImage(

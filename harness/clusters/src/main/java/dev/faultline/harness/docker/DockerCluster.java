@@ -54,7 +54,8 @@ public final class DockerCluster {
           NodeProvisioning.allocateExtraPorts(
               layout.system(),
               layout.nodes(),
-              (port, node) -> layout.system().systemOf(node).morePorts().getOrDefault(port, 0));
+              (port, node) ->
+                  layout.system().roleOf(node).network().extraPorts().getOrDefault(port, 0));
       Map<String, NodeAddresses> nodeAddresses = new LinkedHashMap<>();
       Map<String, NodeContainer> containers = new LinkedHashMap<>();
       for (String node : services.keySet()) {

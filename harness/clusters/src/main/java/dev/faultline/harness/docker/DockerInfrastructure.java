@@ -8,7 +8,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.commands.CommandRunner;
-import dev.faultline.harness.compose.ComposedSystem;
+import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.compose.ServiceNetwork.StaticAddress;
 import dev.faultline.harness.compose.Subnet;
@@ -94,9 +94,9 @@ final class DockerInfrastructure implements Closeable {
     Map<String, Service> services = services(layout);
     Map<String, Service> upgraded =
         layout.upgraded().isPresent() ? services(layout.upgraded().get()) : ImmutableMap.of();
-    if (layout.system() instanceof ComposedSystem composed) {
-      composed.warnings().forEach(warning -> events.progress("warning: " + warning));
-    }
+    layout.system().ability(ComposeProject.class).stream()
+        .flatMap(project -> project.warnings().stream())
+        .forEach(warning -> events.progress("warning: " + warning));
     Engine engine = Engine.connect();
     Images images =
         new Images(new EngineImages(engine.client(), events::progress), events::progress);
@@ -131,8 +131,9 @@ final class DockerInfrastructure implements Closeable {
    * node.
    */
   private static Map<String, Service> services(ClusterLayout layout) throws EnvironmentException {
-    if (layout.system() instanceof ComposedSystem composed) {
-      return composed.services(layout.options());
+    Optional<ComposeProject> project = layout.system().ability(ComposeProject.class);
+    if (project.isPresent()) {
+      return project.get().services(layout.options());
     }
     Map<String, Service> services = new LinkedHashMap<>();
     for (String node : layout.nodes()) {
@@ -268,7 +269,7 @@ final class DockerInfrastructure implements Closeable {
               ? RedirectedLinks.create(
                   layout, this, warning -> events.progress("warning: " + warning))
               : GatewayLinks.create(
-                  layout.system(),
+                  layout.system().clientRole(),
                   pods,
                   pods.values().iterator().next().peerPort(),
                   layout.linkSeed());

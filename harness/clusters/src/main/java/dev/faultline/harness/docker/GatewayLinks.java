@@ -6,7 +6,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.proxy.ProxiedLinks;
 import dev.faultline.harness.system.PeerRouting;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * machine. The proxies in turn connect to the nodes.
  */
 record GatewayLinks(
-    SystemUnderTest system,
+    RoleDescription role,
     ProxiedLinks proxies,
     Map<String, Pod> pods,
     int peerPort,
@@ -42,7 +42,7 @@ record GatewayLinks(
    *
    * @throws EnvironmentException if the engine does not let containers reach them
    */
-  static GatewayLinks create(SystemUnderTest system, Map<String, Pod> pods, int peerPort, long seed)
+  static GatewayLinks create(RoleDescription role, Map<String, Pod> pods, int peerPort, long seed)
       throws IOException, EnvironmentException {
     Map.Entry<String, Pod> first = pods.entrySet().iterator().next();
     Pod pod = first.getValue();
@@ -52,12 +52,12 @@ record GatewayLinks(
         isLocalNetwork ? InetAddresses.forString(gateway) : pod.harnessAddress();
     ProxiedLinks proxies =
         ProxiedLinks.create(
-            system,
+            role,
             Maps.transformValues(pods, one -> one.externalAddress(peerPort)),
             Map.of(),
             isLocalNetwork ? gateway : LOOPBACK,
             seed);
-    GatewayLinks links = new GatewayLinks(system, proxies, pods, peerPort, harnessAddress);
+    GatewayLinks links = new GatewayLinks(role, proxies, pods, peerPort, harnessAddress);
     if (!isLocalNetwork && !links.areReachableFrom(first.getKey())) {
       links.close();
       throw new EnvironmentException(
@@ -97,7 +97,7 @@ record GatewayLinks(
         .forEach((peer, address) ->
             addresses.put(
                 peer,
-                system.peerRouting() == PeerRouting.SOCKS
+                role.network().peerRouting() == PeerRouting.SOCKS
                     ? InetSocketAddress.createUnresolved(address.getHostString(), peerPort)
                     : peer.equals(node)
                         ? pod(node).internalAddress(peerPort)

@@ -7,7 +7,7 @@ import com.google.common.collect.Maps;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLinks;
-import dev.faultline.harness.compose.ComposedSystem;
+import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.proxy.ConnectionProxies;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.NodeAddresses;
@@ -81,10 +81,11 @@ record RedirectedLinks(ConnectionProxies proxies, DockerInfrastructure infrastru
   private Set<Integer> portsOf(String node, ClusterLayout layout) {
     ContainerImage image = Objects.requireNonNull(infrastructure.services.get(node)).image();
     Set<Integer> ports = new TreeSet<>(List.of(image.clientPort(), image.peerPort()));
-    ports.addAll(
-        layout.system() instanceof ComposedSystem composed
-            ? composed.groupOf(node).ports()
-            : layout.system().systemOf(node).morePorts().values());
+    ports.addAll(layout.system().roleOf(node).network().extraPorts().values());
+    layout
+        .system()
+        .ability(ComposeProject.class)
+        .ifPresent(project -> ports.addAll(project.groupOf(node).ports()));
     Optional.ofNullable(
             infrastructure.engine.client().inspectImageCmd(image.reference()).exec().getConfig())
         .map(ContainerConfig::getExposedPorts)

@@ -12,11 +12,10 @@ import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.ClientEndpoint;
-import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
@@ -68,7 +67,7 @@ public final class ExistingCluster implements ManagedCluster {
    *
    * @throws UserError naming the first one that cannot
    */
-  public static void validate(SystemUnderTest system) {
+  public static void validate(SystemDescription system) {
     var unused = keyspaceOf(system, KeySweeper.newPrefix("check"));
   }
 
@@ -103,9 +102,8 @@ public final class ExistingCluster implements ManagedCluster {
   }
 
   /** Returns the keys under {@code prefix}; empty if the clients cannot be confined to them. */
-  static Optional<Keyspace> keyspaceOf(SystemUnderTest system, String prefix) {
-    return (system instanceof DriverBackedSystem driven ? driven.driver() : system)
-        .withKeyPrefix(prefix);
+  static Optional<Keyspace> keyspaceOf(SystemDescription system, String prefix) {
+    return system.driver().withKeyPrefix(prefix);
   }
 
   @Override
@@ -114,7 +112,7 @@ public final class ExistingCluster implements ManagedCluster {
   }
 
   @Override
-  public ClientFactory clients(SystemUnderTest system, Duration timeout) {
+  public ClientFactory clients(SystemDescription system, Duration timeout) {
     return keyspace.clients(endpoints, timeout);
   }
 

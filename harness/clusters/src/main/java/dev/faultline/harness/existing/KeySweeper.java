@@ -7,7 +7,7 @@ import dev.faultline.harness.ledger.OrphanSweeper.SweepPostponedException;
 import dev.faultline.harness.ledger.OrphanSweeper.Sweeper;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -48,7 +48,7 @@ public final class KeySweeper implements Sweeper {
   public interface SystemLoader {
 
     /** Applies {@code action} to the system. Its classes are available until the action returns. */
-    <T> T withSystem(SystemSource source, Function<SystemUnderTest, T> action);
+    <T> T withSystem(SystemSource source, Function<SystemDescription, T> action);
   }
 
   public KeySweeper(SystemLoader systemLoader) {

@@ -129,7 +129,7 @@ public final class ProcessCluster {
         layout.system().process(node, layout.options()).with(ProgramOutput.nodeEnvironment(output));
 
     FakeTime clock =
-        layout.system().systemOf(node.node()).timekeeping() == Timekeeping.LIBC
+        layout.system().roleOf(node.node()).timekeeping() == Timekeeping.LIBC
                 && FakeTime.isInstalled()
             ? FakeTime.of(launch, layout.dataDirectory().resolve(node.node() + ".clock"))
             : null;
@@ -196,7 +196,8 @@ public final class ProcessCluster {
     return switch (layout.links()) {
       case PROXIES ->
           layout.roles(ClusterKind.PROCESS).named().isEmpty()
-              ? ProxiedLinks.create(layout.system(), peers, extraPorts, HOST, layout.linkSeed())
+              ? ProxiedLinks.create(
+                  layout.system().clientRole(), peers, extraPorts, HOST, layout.linkSeed())
               : RoleLinks.create(layout, peers, extraPorts, clients, HOST);
       case DIRECT -> new DirectLinks(layout.system(), peers);
       case PACKETS, SIMULATED ->

@@ -3,8 +3,8 @@ package dev.faultline.harness.proxy;
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.system.PeerRouting;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.machine.PeerNames;
+import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
@@ -23,12 +23,12 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Cluster links with one proxy per directed pair of nodes. The proxies run in an embedded server
- * that is controlled through its HTTP API, like a real Toxiproxy. If all of a system's nodes use
- * the same address for a peer, each node also gets a SOCKS5 proxy in front of its link proxies.
+ * that is controlled through its HTTP API, like a real Toxiproxy. If all of a role's nodes use the
+ * same address for a peer, each node also gets a SOCKS5 proxy in front of its link proxies.
  * Thread-safe.
  *
- * <p>All proxies keep listening for the cluster's lifetime, so it is safe to let the operating
- * system choose their ports.
+ * <p>All proxies keep listening for the cluster's lifetime, so it is safe to let the operating role
+ * choose their ports.
  */
 public final class ProxiedLinks implements ClusterLinks {
 
@@ -45,16 +45,16 @@ public final class ProxiedLinks implements ClusterLinks {
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
-  private final SystemUnderTest system;
+  private final RoleDescription role;
   private final PeerRouting routing;
   private final List<Port> ports;
   private final LinkProxies proxies;
   private final Map<String, NodeSocksProxy> socksProxies = new LinkedHashMap<>();
   private volatile CallInjector calls = new CallInjector();
 
-  private ProxiedLinks(SystemUnderTest system, List<Port> ports, LinkProxies proxies) {
-    this.system = system;
-    this.routing = system.peerRouting();
+  private ProxiedLinks(RoleDescription role, List<Port> ports, LinkProxies proxies) {
+    this.role = role;
+    this.routing = role.network().peerRouting();
     this.ports = List.copyOf(ports);
     this.proxies = proxies;
   }
@@ -83,20 +83,20 @@ public final class ProxiedLinks implements ClusterLinks {
   /**
    * Starts a proxy for each link.
    *
-   * @param system determines how nodes address their peers
+   * @param role determines how nodes address their peers
    * @param peers each node's peer address, as seen from the harness
    * @param extraPorts the numbers of additional peer ports, by port name and then by node name
    * @param host the local address on which all proxies listen; the nodes must be able to reach it
    * @param seed the seed for the timing of stalls and resets
    */
   public static ProxiedLinks create(
-      SystemUnderTest system,
+      RoleDescription role,
       Map<String, InetSocketAddress> peers,
       Map<String, Map<String, Integer>> extraPorts,
       String host,
       long seed)
       throws IOException {
-    PeerRouting routing = system.peerRouting();
+    PeerRouting routing = role.network().peerRouting();
     if (routing == PeerRouting.DIRECT) {
       throw new IllegalArgumentException(
           "links between nodes that connect to each other directly have no proxy");
@@ -112,7 +112,7 @@ public final class ProxiedLinks implements ClusterLinks {
             .forEach((node, number) -> nodes.put(node, new InetSocketAddress(host(peers), number)));
         ports.add(port(proxies, routing, extraPort.getKey(), nodes));
       }
-      ProxiedLinks links = new ProxiedLinks(system, ports, proxies);
+      ProxiedLinks links = new ProxiedLinks(role, ports, proxies);
       links.startSocksProxies(host);
       return links;
     } catch (IOException e) {
@@ -229,7 +229,7 @@ public final class ProxiedLinks implements ClusterLinks {
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
     InetSocketAddress proxy = ports.getFirst().connectAddress(link.from(), link.to());
     Runnable resume = calls.suspend(link);
-    return system
+    return role.probes()
         .probePeer(proxy, payloadBytes, PROBE_TIMEOUT)
         .whenComplete((unused, failure) -> resume.run());
   }

@@ -6,7 +6,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.cluster.DirectLinks;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
@@ -59,17 +59,17 @@ public final class RoleLinks implements ClusterLinks {
     try {
       links.connectRoles(clients);
       for (Role role : links.roles.all()) {
-        SystemUnderTest system = layout.system().systemOf(role.nodes().getFirst());
+        RoleDescription description = layout.system().roleOf(role.nodes().getFirst());
         Map<String, InetSocketAddress> rolePeers = Maps.filterKeys(peers, role.nodes()::contains);
         Map<String, Map<String, Integer>> rolePorts =
             Maps.transformValues(
-                Maps.filterKeys(extraPorts, system.morePorts()::containsKey),
+                Maps.filterKeys(extraPorts, description.network().extraPorts()::containsKey),
                 numbers -> Maps.filterKeys(numbers, role.nodes()::contains));
         links.linksByRole.put(
             role.name(),
             role.hasPeers()
-                ? ProxiedLinks.create(system, rolePeers, rolePorts, host, seed)
-                : new DirectLinks(system, rolePeers));
+                ? ProxiedLinks.create(description, rolePeers, rolePorts, host, seed)
+                : new DirectLinks(layout.system(), rolePeers));
       }
       return links;
     } catch (IOException | RuntimeException e) {

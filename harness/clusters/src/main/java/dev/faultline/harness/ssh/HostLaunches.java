@@ -11,6 +11,7 @@ import dev.faultline.harness.disk.DiskAgent;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.file.RoleLayout;
+import dev.faultline.harness.system.model.MembershipChanges;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,7 +104,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   /** Registers the local files that {@code node} needs, also when it joins the cluster later. */
   void registerUploads(NodeAddresses node) throws EnvironmentException {
     for (NodeAddresses start :
-        layout.system().changesMembers()
+        layout.system().abilityOfAnyRole(MembershipChanges.class).isPresent()
             ? List.of(node, node.joining(layout.nodes()))
             : List.of(node)) {
       var unused = launch(start);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterNode.Milestone;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Roles;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -209,9 +210,9 @@ class ComposeFileTest {
       throws Exception {
     Files.writeString(directory.resolve("run.py"), "lifecycle.setup_complete({})");
     String extension = key.isEmpty() ? "" : "\nx-faultline: {setup-complete: " + key + "}";
-    ComposedSystem system =
+    SystemDescription system =
         read("services: {s: " + service + "}" + extension).system(getClass().getClassLoader());
-    assertThat(system.setupSignal(List.of("s"))).isEqualTo(expected);
+    assertThat(projectOf(system).setupSignal(List.of("s"))).isEqualTo(expected);
   }
 
   @ParameterizedTest
@@ -258,11 +259,11 @@ class ComposeFileTest {
 
   @Test
   void anImageThatIsNamedTakesThePlaceOfAnotherTagOfIt() throws Exception {
-    ComposedSystem system = read(CLUSTER).system(getClass().getClassLoader());
-    assertThat(system.services(withImage("store:v3")).values())
+    SystemDescription system = read(CLUSTER).system(getClass().getClassLoader());
+    assertThat(projectOf(system).services(withImage("store:v3")).values())
         .extracting(service -> service.image().reference())
         .containsExactly("tools", "store:v3", "store:v3", "tests");
-    assertThatThrownBy(() -> system.services(withImage("shop:v3")))
+    assertThatThrownBy(() -> projectOf(system).services(withImage("shop:v3")))
         .isInstanceOf(UserError.class)
         .hasMessageContaining("the image 'shop'")
         .hasMessageContaining("tools, store, tests");
@@ -346,7 +347,7 @@ class ComposeFileTest {
 
   @Test
   void onlyTheServicesUnderClientsGetClientsAndTheirPort() throws Exception {
-    ComposedSystem system =
+    SystemDescription system =
         read("""
         services:
           leader: {image: db, expose: [5432, 9187]}
@@ -354,15 +355,15 @@ class ComposeFileTest {
         x-faultline: {clients: app, ports: {client: 8080}}
         """)
             .system(getClass().getClassLoader());
-    Roles roles = system.roles(List.of("leader", "app-1", "app-2"));
+    Roles roles = system.layoutOf(List.of("leader", "app-1", "app-2"));
     assertThat(roles.clientNodes()).containsExactly("app-1", "app-2");
     assertThat(roles.all())
         .map(role -> role.name() + role.uses())
         .containsExactly("leader-service[leader-service]", "app[app, leader-service]");
-    assertThat(system.services().values())
+    assertThat(projectOf(system).services().values())
         .map(service -> service.image().clientPort())
         .containsExactly(5432, 8080, 8080);
-    assertThat(system.groupOf("leader").ports()).containsExactly(5432, 9187);
+    assertThat(projectOf(system).groupOf("leader").ports()).containsExactly(5432, 9187);
   }
 
   @Test
@@ -376,5 +377,9 @@ class ComposeFileTest {
   private ComposeFile read(String text, String... variables) throws IOException {
     Path file = Files.writeString(directory.resolve("compose.yaml"), text);
     return ComposeFile.read(file, List.of(variables));
+  }
+
+  private static ComposeProject projectOf(SystemDescription system) {
+    return system.ability(ComposeProject.class).orElseThrow();
   }
 }

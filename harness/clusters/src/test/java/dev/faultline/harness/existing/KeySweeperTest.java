@@ -7,7 +7,8 @@ import dev.faultline.harness.ledger.OrphanSweeper.SweepPostponedException;
 import dev.faultline.harness.system.JavaSystem;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemAdapter;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.workloads.client.ClientFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -35,9 +36,9 @@ class KeySweeperTest {
           new KeySweeper.SystemLoader() {
             @Override
             public <T> T withSystem(
-                KeySweeper.SystemSource source, Function<SystemUnderTest, T> action) {
+                KeySweeper.SystemSource source, Function<SystemDescription, T> action) {
               loaded.add(source);
-              return action.apply(new Store());
+              return action.apply(SystemAdapter.describe(new Store()));
             }
           });
 

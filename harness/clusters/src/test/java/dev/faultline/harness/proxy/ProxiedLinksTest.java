@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.net.InetAddresses;
 import dev.faultline.harness.cluster.ClusterLinks;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.EtcdSystem;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.harness.system.machine.PeerNames;
+import dev.faultline.harness.system.model.SystemAdapter;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,7 +30,7 @@ class ProxiedLinksTest {
   /** Nodes may pass requests on to one another's ports for clients, or have a database. */
   @Test
   void aJavaProgramReachesWhatIsNoPeer(@TempDir Path directory) throws Exception {
-    SystemUnderTest system =
+    SystemDescription system =
         SystemFile.read(
             Files.writeString(directory.resolve("db.yaml"), "name: db\nprogram: sh\npeers: java\n"),
             ProxiedLinksTest.class.getClassLoader());
@@ -38,7 +39,7 @@ class ProxiedLinksTest {
         ServerSocket other = new ServerSocket(0, 1, here);
         ClusterLinks links =
             ProxiedLinks.create(
-                system,
+                system.clientRole(),
                 Map.of("n1", (InetSocketAddress) peer.getLocalSocketAddress()),
                 Map.of(),
                 "127.0.0.1",
@@ -57,7 +58,7 @@ class ProxiedLinksTest {
   @Test
   void aNameLeadsIntoAProxy(@TempDir Path directory) throws Exception {
     assumeTrue(OS.LINUX.isCurrentOs(), "other systems have one loopback address");
-    SystemUnderTest system =
+    SystemDescription system =
         SystemFile.read(
             Files.writeString(
                 directory.resolve("db.yaml"), "name: db\nprogram: sh\npeers: names\n"),
@@ -68,7 +69,8 @@ class ProxiedLinksTest {
       Map<String, InetSocketAddress> peers = new LinkedHashMap<>();
       peers.put("n1", (InetSocketAddress) first.getLocalSocketAddress());
       peers.put("n2", (InetSocketAddress) second.getLocalSocketAddress());
-      try (ClusterLinks links = ProxiedLinks.create(system, peers, Map.of(), "127.0.0.1", 7)) {
+      try (ClusterLinks links =
+          ProxiedLinks.create(system.clientRole(), peers, Map.of(), "127.0.0.1", 7)) {
         int port = second.getLocalPort();
         assertThat(links.peerAddressesFor("n1"))
             .containsEntry("n2", InetSocketAddress.createUnresolved("n2", port));
@@ -89,7 +91,12 @@ class ProxiedLinksTest {
     peers.put("n1", new InetSocketAddress(InetAddress.getLoopbackAddress(), 4001));
     peers.put("n2", new InetSocketAddress(InetAddress.getLoopbackAddress(), 4002));
     try (ClusterLinks links =
-        ProxiedLinks.create(new EtcdSystem(), peers, Map.of(), "127.0.0.1", 7)) {
+        ProxiedLinks.create(
+            SystemAdapter.describe(new EtcdSystem()).clientRole(),
+            peers,
+            Map.of(),
+            "127.0.0.1",
+            7)) {
       assertThat(links.peerAddressesFor("n1")).isEqualTo(links.peerAddressesFor("n2")).hasSize(2);
       for (InetSocketAddress address : links.peerAddressesFor("n1").values()) {
         InetAddress literal = InetAddresses.forString(address.getHostString());

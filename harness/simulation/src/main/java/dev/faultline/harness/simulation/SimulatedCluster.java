@@ -18,6 +18,8 @@ import dev.faultline.harness.system.SimulatedMachine;
 import dev.faultline.harness.system.SimulatedNode;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.model.SystemAdapter;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
@@ -82,6 +84,7 @@ public final class SimulatedCluster extends VirtualCluster {
   private static final Duration MIN_LATENCY_AFTER = Duration.ofSeconds(20);
 
   private final SimulatedSystem system;
+  private final SystemDescription description;
   private final SystemOptions options;
   private final NodeWatch watch;
   private SimulatorFaultRates faultRates;
@@ -126,6 +129,7 @@ public final class SimulatedCluster extends VirtualCluster {
       NodeWatch watch) {
     super(scheduler, new SimulatedNetwork(scheduler, random, faultRates.withDriftOnly()), events);
     this.system = system;
+    this.description = SystemAdapter.describe(system);
     this.options = options;
     this.random = random;
     this.faultRates = faultRates;
@@ -369,7 +373,7 @@ public final class SimulatedCluster extends VirtualCluster {
 
   @Override
   public Set<Capability> capabilities() {
-    return CapabilityTable.ofSimulator(Platform.IN_PROCESS_SIMULATOR, system);
+    return CapabilityTable.ofSimulator(Platform.IN_PROCESS_SIMULATOR, description);
   }
 
   @Override

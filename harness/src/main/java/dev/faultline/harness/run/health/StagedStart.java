@@ -9,7 +9,7 @@ import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.StartStage;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Role;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -55,8 +55,8 @@ public record StagedStart(
    *
    * @throws UserError if they do not
    */
-  public static void validate(SystemUnderTest system, ClusterSettings cluster) {
-    for (StartStage stage : system.startStages(cluster.nodeNames())) {
+  public static void validate(SystemDescription system, ClusterSettings cluster) {
+    for (StartStage stage : system.startPlan().stages(cluster.nodeNames())) {
       if (!stage.role().isEmpty()) {
         validateRole(system, stage, cluster);
       }
@@ -73,7 +73,7 @@ public record StagedStart(
   }
 
   private static void validateRole(
-      SystemUnderTest system, StartStage stage, ClusterSettings cluster) {
+      SystemDescription system, StartStage stage, ClusterSettings cluster) {
     if (cluster.kind() == ClusterKind.EXISTING) {
       throw new UserError(
           "cluster",

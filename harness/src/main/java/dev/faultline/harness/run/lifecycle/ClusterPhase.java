@@ -5,7 +5,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
-import dev.faultline.harness.compose.ComposedSystem;
+import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.Scheduler;
@@ -19,8 +19,8 @@ import dev.faultline.harness.run.load.HealthClients;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.etcd.EtcdDriver;
+import dev.faultline.harness.system.model.InProcessNodes;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary.HarnessHealth;
@@ -132,11 +132,14 @@ public record ClusterPhase(
     BlockingTasks blocking = environment.blocking();
     Scenario scenario = request.scenario();
     CompletionStage<Optional<String>> ready =
-        request.system() instanceof ComposedSystem composed
-            ? new SetupWait(environment, scenario.startTimeout(), listener, interruptions)
-                .await(composed, cluster)
-                .thenCompose(unused -> versionOf(cluster))
-            : versionOf(cluster);
+        request
+            .system()
+            .ability(ComposeProject.class)
+            .map(project ->
+                new SetupWait(environment, scenario.startTimeout(), listener, interruptions)
+                    .await(project, cluster)
+                    .thenCompose(unused -> versionOf(cluster)))
+            .orElseGet(() -> versionOf(cluster));
     return ready.thenCompose(version ->
         blocking.using(
             () -> clientsOf(cluster, scenario.load().timeout()),
@@ -204,8 +207,8 @@ public record ClusterPhase(
     recorder.record(
         NemesisEvents.clock(
             new WallClockAnchor(environment.wallClock().instant(), clock.nowNanos())));
-    if (request.system() instanceof ComposedSystem composed) {
-      List<String> supportingServices = new ArrayList<>(composed.services().keySet());
+    if (request.system().has(ComposeProject.class)) {
+      List<String> supportingServices = new ArrayList<>(request.system().layout().nodes());
       supportingServices.removeAll(cluster.nodes());
       recorder.record(NemesisEvents.supportingServices(clock.nowNanos(), supportingServices));
     }
@@ -231,7 +234,9 @@ public record ClusterPhase(
     assertionPoller.begin();
     CompletableFuture<List<String>> finished =
         TimedCall.withTimeout(clock, runTimeout(), "the run", lifecycle::run);
-    if (metrics != null && request.system().servesMetrics()) {
+    if (metrics != null
+        && request.system().roles().values().stream()
+            .anyMatch(role -> role.network().servesMetrics())) {
       pollMetrics(metrics, cluster, clock, finished);
     }
     return finished.thenCombine(
@@ -250,8 +255,8 @@ public record ClusterPhase(
   /** A simulator replaces or wraps the system's clients, so their class may not show this. */
   private boolean usesEtcdClient(ClientFactory clients) {
     return clients instanceof JetcdClientFactory
-        || (request.system() instanceof DriverBackedSystem system
-            && system.driver() instanceof EtcdDriver);
+        || (!request.system().has(InProcessNodes.class)
+            && request.system().driver() instanceof EtcdDriver);
   }
 
   /**
@@ -304,7 +309,8 @@ public record ClusterPhase(
       LogTail log = environment.log(exit.node());
       // Damaged data can make a node fail in any way.
       boolean mayBeDamaged = request.plan().nodesOf(StandardFault.CORRUPT).contains(exit.node());
-      if ((request.system().isEnvironmentFailure(exit.exitCode()) && !mayBeDamaged)
+      if ((request.system().roleOf(exit.node()).launcher().isEnvironmentFailure(exit.exitCode())
+              && !mayBeDamaged)
           || (log.reportsFullDisk() && !request.plan().mayFillDisks())
           || log.reportsPortInUse()) {
         interruptions.abort("the machine failed node " + exit.node() + ": " + log.lastLine());

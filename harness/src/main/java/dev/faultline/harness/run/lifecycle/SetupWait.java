@@ -5,7 +5,7 @@ import dev.faultline.checkers.assertions.AssertionReader;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.commands.CommandRunner;
-import dev.faultline.harness.compose.ComposedSystem;
+import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.compose.SetupSignal;
 import dev.faultline.harness.run.events.RunListener;
 import java.io.IOException;
@@ -33,11 +33,11 @@ record SetupWait(
    * Completes on the event loop when the run may begin. Fails with an {@link EnvironmentException}
    * if a required report does not arrive in time.
    */
-  CompletionStage<?> await(ComposedSystem system, ManagedCluster cluster) {
+  CompletionStage<?> await(ComposeProject project, ManagedCluster cluster) {
     return environment
         .blocking()
         .call(() -> {
-          SetupSignal signal = system.setupSignal(servicesWithCommands(cluster));
+          SetupSignal signal = project.setupSignal(servicesWithCommands(cluster));
           if (signal != SetupSignal.UNLIKELY && !awaitReport(cluster.assertions())) {
             timedOut(signal);
           }

@@ -19,8 +19,8 @@ import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SimulatedSystem;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.HttpMaintenance;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.Roles;
@@ -57,7 +57,7 @@ import java.util.stream.Stream;
  */
 record FaultSetup(
     Scenario scenario,
-    SystemUnderTest system,
+    SystemDescription system,
     Optional<Simulator> simulator,
     List<FaultProvider> faults,
     Optional<FaultPlan> userPlan) {
@@ -76,7 +76,7 @@ record FaultSetup(
    */
   static FaultSetup of(
       Scenario scenario,
-      SystemUnderTest system,
+      SystemDescription system,
       LoadedSystem loaded,
       boolean alwaysLoadCustomFaults) {
     List<? extends FaultKind> requested = requestedKinds(scenario, loaded.plan()).toList();
@@ -93,7 +93,7 @@ record FaultSetup(
   }
 
   /** Chooses the simulator for {@code system}, whichever kind of cluster the scenario names. */
-  static Simulator simulator(Scenario scenario, SystemUnderTest system, LoadedSystem loaded) {
+  static Simulator simulator(Scenario scenario, SystemDescription system, LoadedSystem loaded) {
     List<FaultProvider> available =
         hasCustomFaults(scenario, loaded) ? loaded.faults(system, List.of()) : List.of();
     boolean hasBlockingFaults =
@@ -212,7 +212,7 @@ record FaultSetup(
     ClusterKind kind = scenario.cluster().kind();
     Roles roles = roles(LinkBackend.PROXIES);
     return roles.named().isEmpty()
-        ? ClusterLayout.canProxyPeers(system, kind)
+        ? ClusterLayout.canProxyPeers(system.clientRole(), kind)
         : !roles.links().isEmpty();
   }
 
@@ -262,7 +262,7 @@ record FaultSetup(
     CapabilityTable table = table(links);
     List<String> sentences = new ArrayList<>(List.of(advice));
     if (links == LinkBackend.DIRECT
-        && system.peerRouting() == PeerRouting.DIRECT
+        && system.clientRole().network().peerRouting() == PeerRouting.DIRECT
         && requestedKinds(scenario, userPlan)
             .anyMatch(kind -> kind.isNetworkFault() || kind == StandardFault.PARTITION)) {
       sentences.add(

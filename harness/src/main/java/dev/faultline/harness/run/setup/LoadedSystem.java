@@ -6,7 +6,7 @@ import dev.faultline.harness.Plugins;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
-import dev.faultline.harness.compose.ComposedSystem;
+import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.existing.ExistingCluster;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -23,6 +23,7 @@ import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.harness.system.file.Systems;
 import dev.faultline.harness.system.machine.RunCertificates;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.CustomFault;
@@ -62,7 +63,7 @@ import java.util.stream.Collectors;
  * @param plan the user's fault plan, if any; kept here because a pipe can be read only once
  */
 record LoadedSystem(
-    SystemUnderTest system,
+    SystemDescription system,
     WorkloadCatalog workloads,
     Optional<FaultPlan> plan,
     URLClassLoader plugins)
@@ -100,7 +101,7 @@ record LoadedSystem(
         system(scenario, plan, Optional.of(version), plugins), workloads, plan, plugins);
   }
 
-  private static SystemUnderTest system(
+  private static SystemDescription system(
       Scenario scenario, Optional<FaultPlan> plan, Optional<String> version, ClassLoader plugins) {
     ClusterSettings cluster = scenario.cluster();
     String name = cluster.system();
@@ -115,14 +116,13 @@ record LoadedSystem(
         case SystemChoice.DefinitionFile(Path file) ->
             SystemFile.read(file, version, arguments, plugins);
         case SystemChoice.Unreadable file -> throw file.cause();
-        case SystemChoice.JavaClass unused ->
-            Plugins.instance(SystemUnderTest.class, name, "system", plugins);
+        case SystemChoice.JavaClass unused -> Systems.ofClass(name, cluster.nodeNames(), plugins);
         case SystemChoice.BuiltIn builtIn ->
             SystemFile.read(
                 builtIn.path(), version.or(() -> BuiltInSystems.version(name)), arguments, plugins);
         case SystemChoice.Registered unused ->
             (cluster.plugins().isEmpty() ? Systems.ofClassPath() : Systems.discover(plugins))
-                .named(name);
+                .named(name, cluster.nodeNames());
       };
     } catch (IllegalArgumentException e) {
       throw new UserError("system", String.valueOf(e.getMessage()));
@@ -143,7 +143,7 @@ record LoadedSystem(
    * @param requested the requested fault kinds
    */
   List<FaultProvider> faults(
-      SystemUnderTest configuredSystem, Collection<? extends FaultKind> requested) {
+      SystemDescription configuredSystem, Collection<? extends FaultKind> requested) {
     List<FaultProvider> faults = new ArrayList<>(configuredSystem.faults());
     try {
       for (FaultProvider found : ServiceLoader.load(FaultProvider.class, plugins)) {
@@ -181,7 +181,8 @@ record LoadedSystem(
 
   void check(Scenario scenario) {
     Optional<String> deviation = scenario.cluster().options().deviation();
-    List<String> names = system.deviations().stream().map(SystemUnderTest.KnownBug::name).toList();
+    List<String> names =
+        system.info().deviations().stream().map(SystemUnderTest.KnownBug::name).toList();
     if (deviation.isPresent() && !names.contains(deviation.get())) {
       throw new UserError(
           "deviation",
@@ -195,15 +196,18 @@ record LoadedSystem(
                       : " (available: " + String.join(", ", names) + ")"));
     }
     checkServices(scenario.cluster());
-    Optional<String> refusal = system.refusal(scenario.cluster().options());
+    Optional<String> refusal =
+        system.roles().values().stream()
+            .flatMap(role -> role.launcher().refusal(scenario.cluster().options()).stream())
+            .findFirst();
     if (refusal.isPresent()) {
       throw new UserError(system.name(), refusal.get());
     }
   }
 
   private void checkServices(ClusterSettings cluster) {
-    Roles roles = system.roles(cluster.nodeNames());
-    if (!(system instanceof ComposedSystem) && !roles.named().isEmpty()) {
+    Roles roles = system.layout();
+    if (system.hasNamedRoles() && !system.has(ComposeProject.class)) {
       if (!roles.nodes().equals(cluster.services())) {
         throw new UserError(
             "services",
@@ -215,10 +219,7 @@ record LoadedSystem(
       }
       return;
     }
-    List<String> known =
-        system instanceof ComposedSystem composed
-            ? List.copyOf(composed.services().keySet())
-            : List.of();
+    List<String> known = roles.nodes();
     for (String service : cluster.services()) {
       if (!known.contains(service)) {
         throw new UserError(
@@ -231,7 +232,7 @@ record LoadedSystem(
                     + NearestName.hintWithChoices(service, known));
       }
     }
-    if (roles.clientNodes().isEmpty()) {
+    if (system.layoutOf(cluster.nodeNames()).clientNodes().isEmpty()) {
       throw new UserError(
           "services", "no service under 'clients' is a node; add one to --services");
     }
@@ -248,16 +249,16 @@ record LoadedSystem(
    *
    * @throws UserError if the system does not support TLS
    */
-  SystemUnderTest withTls(Optional<RunCertificates> certificates) {
+  SystemDescription withTls(Optional<RunCertificates> certificates) {
     if (certificates.isEmpty()) {
       return system;
     }
-    Optional<? extends SystemUnderTest> secured = system.withTls(certificates.get().client());
+    Optional<SystemDescription> secured = system.withTls(certificates.get().client());
     if (secured.isEmpty()) {
       throw new UserError(
           "tls",
           system.name()
-              + (system.roles(List.of()).supporting().isEmpty()
+              + (system.layout().supporting().isEmpty()
                   ? " has no TLS configuration; add 'tls' to its system file, or implement withTls() in its class"
                   : " has a role without TLS configuration; add 'tls' to every role"));
     }
@@ -310,7 +311,7 @@ record LoadedSystem(
   }
 
   private static Set<Class<? extends Operation>> supportedOperations(
-      SystemUnderTest system, Scenario scenario) {
+      SystemDescription system, Scenario scenario) {
     try (ClientFactory clients = clients(system, scenario)) {
       return clients.supports(); // No client is opened, since no node is running yet.
     } catch (RuntimeException unused) { // For example, a system that only a test accesses.
@@ -352,7 +353,7 @@ record LoadedSystem(
     return operations.stream().map(Class::getSimpleName).sorted().collect(Collectors.joining(", "));
   }
 
-  private static ClientFactory clients(SystemUnderTest system, Scenario scenario) {
+  private static ClientFactory clients(SystemDescription system, Scenario scenario) {
     Duration timeout = scenario.load().timeout();
     Optional<SimulatedSystem> inProcess = SimulatorChoice.inProcess(system);
     if (scenario.cluster().kind() == ClusterKind.SIMULATED && inProcess.isPresent()) {

@@ -10,8 +10,8 @@ import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.EtcdSystem;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.results.RunDirectory;
 import java.io.File;
 import java.io.IOException;
@@ -72,7 +72,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     boolean hasKnownCommand =
         cluster.kind() == ClusterKind.SIMULATED
             || request.scenario().system().file().isPresent()
-            || request.system() instanceof EtcdSystem;
+            || request.system().driver() instanceof EtcdSystem;
     if (isLocal && !isBundled && hasKnownCommand) {
       commandArguments(request.system(), cluster.options(), cluster)
           .forEach(argument -> files.addAll(filesIn(argument)));
@@ -111,7 +111,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
   }
 
   private static NavigableSet<String> commandArguments(
-      SystemUnderTest system, SystemOptions options, ClusterSettings cluster) {
+      SystemDescription system, SystemOptions options, ClusterSettings cluster) {
     NavigableSet<String> arguments = new TreeSet<>();
     List<String> nodes = new ArrayList<>(cluster.nodeNames());
     for (int i = 0; i < nodes.size(); i++) {

@@ -5,8 +5,6 @@ import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.Upgrade;
-import dev.faultline.harness.compose.ComposedSystem;
-import dev.faultline.harness.compose.RestartPolicy;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.ClusterFaults;
 import dev.faultline.harness.nemesis.CustomFaults;
@@ -18,8 +16,8 @@ import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.StartStage;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.machine.RunCertificates;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
@@ -48,7 +46,7 @@ import java.util.stream.Stream;
  */
 public record RunRequest(
     Scenario scenario,
-    SystemUnderTest system,
+    SystemDescription system,
     Optional<Simulator> simulator,
     List<FaultProvider> faults,
     LinkBackend links,
@@ -80,29 +78,14 @@ public record RunRequest(
   public List<StartStage> startStages() {
     return scenario.cluster().kind() == ClusterKind.EXISTING
         ? List.of()
-        : system.startStages(scenario.cluster().nodeNames());
+        : system.startPlan().stages(scenario.cluster().nodeNames());
   }
 
-  /**
-   * Returns the stages whose order a restart must respect. Compose services are started by their
-   * cluster, so each gets a stage here. A restart policy takes the place of supervision.
-   */
+  /** Returns the stages whose order a restart must respect. */
   public List<StartStage> restartStages() {
-    if (!(system instanceof ComposedSystem composed)) {
-      return startStages();
-    }
-    return composed.services().values().stream()
-        .filter(service -> scenario.cluster().nodeNames().contains(service.name()))
-        .map(service ->
-            new StartStage(
-                service.name(),
-                "",
-                List.of(service.name()),
-                service.restart().condition() == RestartPolicy.Condition.NONE
-                    ? List.copyOf(service.startsAfter().keySet())
-                    : List.of(),
-                List.of()))
-        .toList();
+    return scenario.cluster().kind() == ClusterKind.EXISTING
+        ? List.of()
+        : system.startPlan().restartStages(scenario.cluster().nodeNames());
   }
 
   private FaultSetup faultSetup() {
@@ -187,10 +170,9 @@ public record RunRequest(
         .toList();
   }
 
-  private Stream<ContainerImage> images(SystemUnderTest version, SystemOptions options) {
-    return version instanceof ComposedSystem composed
-        ? composed.services(options).values().stream().map(service -> service.image())
-        : scenario.cluster().nodeNames().stream()
-            .flatMap(node -> version.systemOf(node).image(options).stream());
+  private Stream<ContainerImage> images(SystemDescription version, SystemOptions options) {
+    List<String> containers =
+        version.hasNamedRoles() ? version.layout().nodes() : scenario.cluster().nodeNames();
+    return containers.stream().flatMap(node -> version.imageOf(node, options).stream());
   }
 }

@@ -16,9 +16,11 @@ import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.system.NodeWatch;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.FaultCommandValidator;
 import dev.faultline.harness.system.machine.RunCertificates;
+import dev.faultline.harness.system.model.MembershipChanges;
+import dev.faultline.harness.system.model.RoleQueries;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.fault.CustomFault;
@@ -112,7 +114,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
       List<String> reproduceCommands,
       boolean runsWorkload) {
     Optional<RunCertificates> certificates = certificates(requested, loaded.system());
-    SystemUnderTest system = loaded.withTls(certificates);
+    SystemDescription system = loaded.withTls(certificates);
     WorkloadCatalog.ResolvedWorkload chosen = loaded.workloads().choose(requested);
     Scenario scenario = chosen.scenario();
     FaultSetup cluster = FaultSetup.of(scenario, system, loaded, !runsWorkload);
@@ -132,6 +134,9 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
       plan = upgrades.plan(plan, upgrade.get(), cluster.supported(links));
     }
     Workload workload = workload(chosen.workload(), system);
+    if (runsWorkload && workload instanceof RulesWorkload) {
+      requireQueriedNodes(system, scenario.cluster().nodeNames());
+    }
     checkSkippedOperations(workload, scenario.load().skippedOperations());
     rejectClockRateFaults(workload, plan.requiredCapabilities(scenario.cluster().nodes()));
     scenario.load().commands().ifPresent(folder -> checkCommands(folder, cluster));
@@ -169,7 +174,10 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
         .filter(fault -> plan.kinds().contains(new CustomFault(fault.name())))
         .forEach(fault -> FaultCommandValidator.validate(fault, data));
     if (plan.kinds().contains(StandardFault.MEMBER)) {
-      FaultCommandValidator.validateMembers(cluster.system(), data, kind == ClusterKind.DOCKER);
+      cluster
+          .system()
+          .abilityOfAnyRole(MembershipChanges.class)
+          .ifPresent(changes -> changes.validate(data, kind == ClusterKind.DOCKER));
     }
   }
 
@@ -177,7 +185,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
    * Returns the rules workload defined by the system file if that was chosen, and otherwise {@code
    * chosen}.
    */
-  private static Workload workload(Workload chosen, SystemUnderTest system) {
+  private static Workload workload(Workload chosen, SystemDescription system) {
     if (!(chosen instanceof RulesWorkload)) {
       return chosen;
     }
@@ -190,7 +198,24 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
                     + " has no system file that defines 'rules'; choose another workload"));
   }
 
-  private static Optional<RunCertificates> certificates(Scenario scenario, SystemUnderTest system) {
+  /** Rejects rules that query a service which is not a node, since clients reach only nodes. */
+  private static void requireQueriedNodes(SystemDescription system, List<String> nodes) {
+    List<String> missing =
+        system.ability(RoleQueries.class).stream()
+            .flatMap(queries -> queries.targets().values().stream())
+            .flatMap(target -> target.nodes().stream())
+            .filter(node -> !nodes.contains(node))
+            .toList();
+    if (!missing.isEmpty()) {
+      throw new UserError(
+          "services",
+          "a rule queries '%s', which is not a node; add it to --services, and choose the targets of faults as in --faults kill:%s"
+              .formatted(missing.getFirst(), system.layout().of(nodes.getFirst()).name()));
+    }
+  }
+
+  private static Optional<RunCertificates> certificates(
+      Scenario scenario, SystemDescription system) {
     if (!scenario.cluster().tls()) {
       return Optional.empty();
     }
@@ -207,12 +232,12 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
   }
 
   /** Loads the system named {@code system} and applies {@code query} to it. */
-  static <T> T querySystem(String system, Function<SystemUnderTest, T> query) {
+  static <T> T querySystem(String system, Function<SystemDescription, T> query) {
     return querySystem(
         Scenario.resolve(GivenOptions.ofOptions(Map.of(ClusterSettings.SYSTEM, system))), query);
   }
 
-  public static <T> T querySystem(Scenario scenario, Function<SystemUnderTest, T> query) {
+  public static <T> T querySystem(Scenario scenario, Function<SystemDescription, T> query) {
     try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
       return query.apply(loaded.system());
     }
@@ -341,14 +366,14 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     }
   }
 
-  private static void checkSimulatedCommands(Simulator simulator, SystemUnderTest system) {
+  private static void checkSimulatedCommands(Simulator simulator, SystemDescription system) {
     if (!simulator.runsPrograms()) {
       throw new UserError(
           "commands",
           "the simulated nodes of "
               + system.name()
               + " have no sockets that test commands could connect to; use --cluster process"
-              + (system instanceof RaftSystem ? ", or --system raft-server" : ""));
+              + (system.driver() instanceof RaftSystem ? ", or --system raft-server" : ""));
     }
     var unused = SimulatorChoice.linuxPrograms();
   }

@@ -16,9 +16,10 @@ import dev.faultline.harness.system.ProgramKind;
 import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.HttpMaintenance;
 import dev.faultline.harness.system.machine.Program;
+import dev.faultline.harness.system.model.InProcessNodes;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class SimulatorChoice {
    * @param hasCustomFaults whether the run asks for custom faults that block
    * @throws UserError if it cannot be simulated, as far as that is known without running its nodes
    */
-  static Simulator of(SystemUnderTest system, SystemOptions options, boolean hasCustomFaults) {
+  static Simulator of(SystemDescription system, SystemOptions options, boolean hasCustomFaults) {
     Optional<SimulatedSystem> inProcess = inProcess(system);
     if (inProcess.isPresent()) {
       return new InProcessSimulator(inProcess.get(), options);
@@ -59,15 +60,15 @@ final class SimulatorChoice {
     }
   }
 
-  /** Returns {@code system} if it is written for simulation, and otherwise empty. */
-  static Optional<SimulatedSystem> inProcess(SystemUnderTest system) {
-    return system instanceof SimulatedSystem simulated ? Optional.of(simulated) : Optional.empty();
+  /** Returns the code of {@code system} if it is written for simulation, and otherwise empty. */
+  static Optional<SimulatedSystem> inProcess(SystemDescription system) {
+    return system.ability(InProcessNodes.class).map(InProcessNodes::code);
   }
 
   private static Simulator ofPrograms(
-      SystemUnderTest system, SystemOptions options, boolean hasCustomFaults, PatchedJvm jvm)
+      SystemDescription system, SystemOptions options, boolean hasCustomFaults, PatchedJvm jvm)
       throws EnvironmentException {
-    Roles roles = system.roles(List.of("n1"));
+    Roles roles = system.exampleLayout();
     List<String> javaNodes = new ArrayList<>();
     Optional<Simulator> javaSimulator = Optional.empty();
     String notJavaReason = "";
@@ -77,7 +78,7 @@ final class SimulatorChoice {
           system.process(
               NodeProvisioning.placeholderAddresses(system, roles.nodes(), node), options);
       Optional<ProgramKind> requested =
-          options.simulatedAs().or(system.systemOf(node)::simulatedAs);
+          options.simulatedAs().or(system.roleOf(node).launcher()::simulatedAs);
       if (requested.orElse(ProgramKind.JAVA) == ProgramKind.JAVA) {
         try {
           javaSimulator = Optional.of(jvm.simulator(system, options, launch));
@@ -101,7 +102,7 @@ final class SimulatorChoice {
             || !EventLoopClientHost.supports(system)
             || hasCustomFaults
             || !system.faults().stream().allMatch(HttpMaintenance.class::isInstance)
-            || system.startStages(roles.nodes()).stream()
+            || system.startPlan().stages(roles.nodes()).stream()
                 .flatMap(stage -> stage.setup().stream())
                 .anyMatch(step -> step.action() instanceof SetupStep.Request);
     ClientHost.Provider clients = needsThreads ? jvm.clientThreads() : EventLoopClientHost.PROVIDER;
@@ -128,7 +129,7 @@ final class SimulatorChoice {
     }
   }
 
-  private static UserError cannotSimulate(SystemUnderTest system, String reason) {
+  private static UserError cannotSimulate(SystemDescription system, String reason) {
     return new UserError("cluster", system.name() + " cannot be simulated: " + reason);
   }
 }

@@ -5,15 +5,13 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.cluster.Upgrade;
-import dev.faultline.harness.compose.ComposedSystem;
-import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.file.DeclaredSystem;
+import dev.faultline.harness.system.model.SystemDescription;
+import dev.faultline.harness.system.model.Upgradable;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
@@ -22,8 +20,6 @@ import dev.faultline.nemeses.plan.UpgradePlan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -42,7 +38,7 @@ final class UpgradeSetup {
 
   private final FaultSetup cluster;
   private final Scenario scenario;
-  private final SystemUnderTest system;
+  private final SystemDescription system;
   private final SystemOptions options;
   private final List<String> nodes;
 
@@ -51,10 +47,10 @@ final class UpgradeSetup {
     this.scenario = cluster.scenario();
     this.system = cluster.system();
     this.options = scenario.cluster().options();
-    // Like --program and --image, an upgrade applies to the role that gets the clients, or to the
-    // Compose services whose image is from the same repository.
-    List<String> all = scenario.cluster().nodeNames();
-    this.nodes = system instanceof ComposedSystem ? all : system.roles(all).clientNodes();
+    this.nodes =
+        scenario.cluster().nodeNames().stream()
+            .filter(node -> system.roleOf(node).has(Upgradable.class))
+            .toList();
   }
 
   /**
@@ -63,7 +59,7 @@ final class UpgradeSetup {
    * @param versions loads another version of a system whose file declares one
    * @throws UserError if the upgrade is impossible, or is needed and has no target
    */
-  Optional<Upgrade> resolve(Function<String, SystemUnderTest> versions) {
+  Optional<Upgrade> resolve(Function<String, SystemDescription> versions) {
     if (scenario.upgrade().target().isEmpty()) {
       if (cluster.requestsUpgrade()) {
         throw new UserError(
@@ -74,8 +70,7 @@ final class UpgradeSetup {
     }
     checkPlatform();
     String target = scenario.upgrade().target().get();
-    Optional<String> declared =
-        system instanceof DeclaredSystem file ? file.version() : Optional.empty();
+    Optional<String> declared = system.info().version();
     Matcher version = VERSION.matcher(target);
     Upgrade upgrade;
     if (declared.isPresent()
@@ -107,7 +102,8 @@ final class UpgradeSetup {
           KEY,
           "the simulated nodes of %s have no program to replace; use --cluster process%s"
               .formatted(
-                  system.name(), system instanceof RaftSystem ? ", or --system raft-server" : ""));
+                  system.name(),
+                  system.driver() instanceof RaftSystem ? ", or --system raft-server" : ""));
     }
     if (platform == Platform.SSH || platform == Platform.EXISTING) {
       throw new UserError(KEY, "upgrades require --cluster process, docker or simulated");
@@ -132,7 +128,7 @@ final class UpgradeSetup {
     }
   }
 
-  private Launch launch(SystemUnderTest version, SystemOptions versionOptions)
+  private Launch launch(SystemDescription version, SystemOptions versionOptions)
       throws EnvironmentException {
     return version.process(
         NodeProvisioning.placeholderAddresses(
@@ -146,14 +142,11 @@ final class UpgradeSetup {
           KEY, "'" + image + "' is not an image name, which --cluster docker requires");
     }
     SystemOptions next = optionsWith(options.program(), Optional.of(image));
-    if (!(system instanceof ComposedSystem composed)) {
-      String from = system.image(options).orElseThrow().reference();
-      return new Upgrade(system, next, from, image, nodes);
-    }
-    Map<String, Service> before = composed.services(options);
+
     List<String> affected =
         nodes.stream()
-            .filter(node -> Objects.requireNonNull(before.get(node)).hasRepositoryOf(image))
+            .filter(node ->
+                system.roleOf(node).ability(Upgradable.class).orElseThrow().acceptsImage(image))
             .toList();
     if (affected.isEmpty()) {
       throw new UserError(
@@ -161,13 +154,13 @@ final class UpgradeSetup {
           "no node uses another tag of '%s'; the nodes' images are %s"
               .formatted(
                   image,
-                  nodes.stream()
-                      .map(node -> Objects.requireNonNull(before.get(node)).image().reference())
-                      .distinct()
-                      .collect(Collectors.joining(", "))));
+                  nodes.stream().map(this::imageOf).distinct().collect(Collectors.joining(", "))));
     }
-    String from = Objects.requireNonNull(before.get(affected.getFirst())).image().reference();
-    return new Upgrade(system, next, from, image, affected);
+    return new Upgrade(system, next, imageOf(affected.getFirst()), image, affected);
+  }
+
+  private String imageOf(String node) {
+    return system.imageOf(node, options).orElseThrow().reference();
   }
 
   private SystemOptions optionsWith(Optional<String> program, Optional<String> image) {

@@ -17,6 +17,7 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.system.model.SystemAdapter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,7 @@ class ClusterPhaseTest {
       RunRequest request = prepared.request();
       return new RunRequest(
           scenario,
-          new MemorySystem(),
+          SystemAdapter.describe(new MemorySystem()),
           request.simulator(),
           List.of(),
           request.links(),

@@ -12,8 +12,9 @@ import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.harness.system.model.SystemAdapter;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.workloads.client.ClientFactory;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -31,7 +32,8 @@ class SimulatorChoiceTest {
 
   @Test
   void aSystemThatIsWrittenForSimulationRunsInProcess() {
-    Simulator simulator = SimulatorChoice.of(new RaftSystem(), SystemOptions.STANDARD, false);
+    Simulator simulator =
+        SimulatorChoice.of(SystemAdapter.describe(new RaftSystem()), SystemOptions.STANDARD, false);
 
     assertThat(simulator.platform()).isEqualTo(Platform.IN_PROCESS_SIMULATOR);
     assertThat(simulator.needsPatchedJvm()).isFalse();
@@ -108,7 +110,7 @@ class SimulatorChoiceTest {
     return SimulatorChoice.of(system(program), SystemOptions.STANDARD, false);
   }
 
-  private SystemUnderTest system(String program) throws Exception {
+  private SystemDescription system(String program) throws Exception {
     Path file =
         Files.writeString(
             directory.resolve("db.yaml"),

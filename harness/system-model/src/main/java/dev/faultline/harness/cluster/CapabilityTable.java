@@ -31,10 +31,12 @@ import static dev.faultline.nemeses.Capability.SLOW;
 import static dev.faultline.nemeses.Capability.UPGRADE;
 
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.harness.system.machine.FakeTime;
+import dev.faultline.harness.system.model.MembershipChanges;
+import dev.faultline.harness.system.model.StatusReporting;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
 import java.util.EnumSet;
 import java.util.List;
@@ -47,7 +49,7 @@ import java.util.Set;
  * @param mayChangeHostClocks whether the user has allowed changes to the clocks of SSH hosts
  */
 public record CapabilityTable(
-    Platform platform, LinkBackend links, SystemUnderTest system, boolean mayChangeHostClocks) {
+    Platform platform, LinkBackend links, SystemDescription system, boolean mayChangeHostClocks) {
 
   /** A condition that a cluster must meet for a row to apply. */
   public enum Requirement {
@@ -129,7 +131,7 @@ public record CapabilityTable(
   }
 
   /** Returns the capabilities of a simulated cluster of {@code system}, as a new set. */
-  public static Set<Capability> ofSimulator(Platform platform, SystemUnderTest system) {
+  public static Set<Capability> ofSimulator(Platform platform, SystemDescription system) {
     return new CapabilityTable(platform, LinkBackend.SIMULATED, system, false).capabilities();
   }
 
@@ -158,16 +160,14 @@ public record CapabilityTable(
 
   /** {@link ClusterLayout#rolesOf} confines a clock fault to the roles that support it. */
   private boolean anyRoleHas(Timekeeping clock) {
-    return system.timekeeping() == clock
-        || system.roles(List.of()).nodes().stream()
-            .anyMatch(node -> system.systemOf(node).timekeeping() == clock);
+    return system.roles().values().stream().anyMatch(role -> role.timekeeping() == clock);
   }
 
   private boolean meets(Requirement requirement) {
     return switch (requirement) {
-      case STATUS -> system.reportsStatus();
-      case MEMBERSHIP -> system.changesMembers();
-      case ETCD_SERVER -> system instanceof EtcdServer;
+      case STATUS -> system.has(StatusReporting.class);
+      case MEMBERSHIP -> system.abilityOfAnyRole(MembershipChanges.class).isPresent();
+      case ETCD_SERVER -> !system.hasNamedRoles() && system.driver() instanceof EtcdServer;
       case PROXIES -> links == LinkBackend.PROXIES;
       case PACKET_FILTER -> links == LinkBackend.PACKETS;
       case FUSE -> DiskFaultSupport.missingPrerequisite(platform.kind()).isEmpty();

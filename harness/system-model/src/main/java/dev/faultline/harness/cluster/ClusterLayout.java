@@ -3,9 +3,10 @@ package dev.faultline.harness.cluster;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.TlsFiles;
 import dev.faultline.harness.system.machine.RunCertificates;
+import dev.faultline.harness.system.model.RoleDescription;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
 import java.io.IOException;
@@ -30,7 +31,7 @@ import java.util.Optional;
  * @param upgrade the version that nodes may be restarted on
  */
 public record ClusterLayout(
-    SystemUnderTest system,
+    SystemDescription system,
     SystemOptions options,
     List<String> nodes,
     LinkBackend links,
@@ -56,24 +57,24 @@ public record ClusterLayout(
    * routing allows them.
    */
   public static Roles rolesOf(
-      SystemUnderTest system, List<String> nodes, ClusterKind kind, LinkBackend links) {
-    Roles roles = new RoleClocks(system, kind).addTo(system.roles(nodes));
+      SystemDescription system, List<String> nodes, ClusterKind kind, LinkBackend links) {
+    Roles roles = new RoleClocks(system, kind).addTo(system.layoutOf(nodes));
     if (links != LinkBackend.PROXIES || kind != ClusterKind.PROCESS || roles.named().isEmpty()) {
       return roles;
     }
     List<Role> proxied =
         roles.all().stream()
             .map(role ->
-                canProxyPeers(system.systemOf(role.nodes().getFirst()), kind)
+                canProxyPeers(system.roleOf(role.nodes().getFirst()), kind)
                     ? role
                     : role.withoutPeers())
             .toList();
     return new Roles(roles.nodes(), proxied, roles.clientNodes(), false);
   }
 
-  /** Returns whether proxies can be placed between the nodes of a system that has one role. */
-  public static boolean canProxyPeers(SystemUnderTest system, ClusterKind kind) {
-    return switch (system.peerRouting()) {
+  /** Returns whether proxies can be placed between the nodes of {@code role}. */
+  public static boolean canProxyPeers(RoleDescription role, ClusterKind kind) {
+    return switch (role.network().peerRouting()) {
       case ADDRESSES, SOCKS -> true;
       case JAVA, NAMES -> kind == ClusterKind.PROCESS;
       case DIRECT -> false;
@@ -82,7 +83,7 @@ public record ClusterLayout(
 
   /** Creates the layout of a cluster whose nodes keep their version. */
   public ClusterLayout(
-      SystemUnderTest system,
+      SystemDescription system,
       SystemOptions options,
       List<String> nodes,
       LinkBackend links,

@@ -1,6 +1,6 @@
 package dev.faultline.harness.cluster;
 
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import java.net.InetSocketAddress;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param peers each node's peer address, as seen by the other nodes and the harness
  */
-public record DirectLinks(SystemUnderTest system, Map<String, InetSocketAddress> peers)
+public record DirectLinks(SystemDescription system, Map<String, InetSocketAddress> peers)
     implements ClusterLinks {
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
@@ -48,7 +48,7 @@ public record DirectLinks(SystemUnderTest system, Map<String, InetSocketAddress>
     return peer == null
         ? CompletableFuture.failedFuture(
             new IllegalArgumentException("there is no node '" + link.to() + "'"))
-        : system.probePeer(peer, payloadBytes, PROBE_TIMEOUT);
+        : system.roleOf(link.to()).probes().probePeer(peer, payloadBytes, PROBE_TIMEOUT);
   }
 
   @Override

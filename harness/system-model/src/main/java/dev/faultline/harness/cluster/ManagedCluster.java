@@ -7,7 +7,7 @@ import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.workloads.client.ClientFactory;
 import java.io.IOException;
@@ -39,7 +39,7 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
    * Returns clients of this cluster, which runs {@code system}. Each of their calls completes
    * within {@code timeout}.
    */
-  default ClientFactory clients(SystemUnderTest system, Duration timeout) {
+  default ClientFactory clients(SystemDescription system, Duration timeout) {
     return system.clientsOf(clientEndpoints(), timeout);
   }
 

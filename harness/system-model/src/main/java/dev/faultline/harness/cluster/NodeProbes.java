@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.file.DeclaredSystem;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.NodeCondition;
@@ -49,7 +49,7 @@ public final class NodeProbes implements AutoCloseable {
 
   private static final int MAX_SET_CLOCK_ATTEMPTS = 20;
 
-  private final SystemUnderTest system;
+  private final SystemDescription system;
   private final Map<String, InetSocketAddress> clients;
   private final Map<String, InetSocketAddress> metrics;
   private final SystemUnderTest.@Nullable StatusProbe statusProbe;
@@ -64,19 +64,15 @@ public final class NodeProbes implements AutoCloseable {
    * @param metrics each node's metrics address, if it serves metrics
    */
   public NodeProbes(
-      SystemUnderTest system,
+      SystemDescription system,
       Map<String, InetSocketAddress> clients,
       Map<String, InetSocketAddress> metrics) {
-    this(
-        system,
-        clients,
-        metrics,
-        RoleStatusProbe.of(system, clients, SystemUnderTest::statusProbe));
+    this(system, clients, metrics, RoleStatusProbe.of(system, clients, RoleStatusProbe::open));
   }
 
   /** Creates probes that use {@code statusProbe} instead of the system's own status probe. */
   public NodeProbes(
-      SystemUnderTest system,
+      SystemDescription system,
       Map<String, InetSocketAddress> clients,
       Map<String, InetSocketAddress> metrics,
       SystemUnderTest.@Nullable StatusProbe statusProbe) {
@@ -122,7 +118,8 @@ public final class NodeProbes implements AutoCloseable {
     return client == null
         ? CompletableFuture.failedFuture(new IllegalArgumentException("no node " + node))
         : system
-            .systemOf(node)
+            .roleOf(node)
+            .probes()
             .checkHealth(client, Optional.ofNullable(metrics.get(node)), TIMEOUT);
   }
 
@@ -218,7 +215,7 @@ public final class NodeProbes implements AutoCloseable {
             ? CompletableFuture.completedFuture(Optional.empty())
             : statusProbe.version(node, TIMEOUT);
     // The version in a system file is that of the whole cluster before any upgrade.
-    boolean isDeclared = system instanceof DeclaredSystem file && file.version().isPresent();
+    boolean isDeclared = system.info().version().isPresent();
     return reported.thenCompose(version ->
         version.isPresent() || isDeclared
             ? CompletableFuture.completedFuture(version)

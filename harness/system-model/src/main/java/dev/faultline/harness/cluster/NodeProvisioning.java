@@ -3,7 +3,7 @@ package dev.faultline.harness.cluster;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.FileChannel;
@@ -34,14 +34,14 @@ public final class NodeProvisioning {
   private NodeProvisioning() {}
 
   /**
-   * Allocates the ports of {@link SystemUnderTest#morePorts}, and returns their numbers by port
-   * name and then by node name.
+   * Allocates the additional peer ports of each role, and returns their numbers by port name and
+   * then by node name.
    */
   public static Map<String, Map<String, Integer>> allocateExtraPorts(
-      SystemUnderTest system, List<String> nodes, PortAllocator allocator) throws IOException {
+      SystemDescription system, List<String> nodes, PortAllocator allocator) throws IOException {
     Map<String, Map<String, Integer>> extraPorts = new LinkedHashMap<>();
     for (String node : nodes) {
-      for (String port : system.systemOf(node).morePorts().keySet()) {
+      for (String port : system.roleOf(node).network().extraPorts().keySet()) {
         extraPorts
             .computeIfAbsent(port, unused -> new LinkedHashMap<>())
             .put(node, allocator.allocate(port, node));
@@ -54,13 +54,13 @@ public final class NodeProvisioning {
    * Returns placeholder addresses for the first of {@code nodes}, so that {@code system} can be
    * asked for its start command without a cluster.
    */
-  public static NodeAddresses placeholderAddresses(SystemUnderTest system, List<String> nodes) {
+  public static NodeAddresses placeholderAddresses(SystemDescription system, List<String> nodes) {
     return placeholderAddresses(system, nodes, nodes.getFirst());
   }
 
   /** Returns placeholder addresses for {@code nodeName}, which is one of {@code nodes}. */
   public static NodeAddresses placeholderAddresses(
-      SystemUnderTest system, List<String> nodes, String nodeName) {
+      SystemDescription system, List<String> nodes, String nodeName) {
     InetSocketAddress placeholder = Loopback.at(0);
     Map<String, InetSocketAddress> all = new LinkedHashMap<>();
     Map<String, Integer> ports = new LinkedHashMap<>();
@@ -69,7 +69,12 @@ public final class NodeProvisioning {
       ports.put(node, placeholder.getPort());
     }
     Map<String, Map<String, Integer>> extraPorts = new LinkedHashMap<>();
-    system.systemOf(nodeName).morePorts().keySet().forEach(port -> extraPorts.put(port, ports));
+    system
+        .roleOf(nodeName)
+        .network()
+        .extraPorts()
+        .keySet()
+        .forEach(port -> extraPorts.put(port, ports));
     return new NodeAddresses(
             nodeName,
             placeholder,
@@ -83,10 +88,8 @@ public final class NodeProvisioning {
         .withMorePorts(extraPorts);
   }
 
-  /**
-   * Creates the data directory of {@code node}, and writes {@link SystemUnderTest#files} into it.
-   */
-  public static void writeFiles(SystemUnderTest system, NodeAddresses node, SystemOptions options)
+  /** Creates the data directory of {@code node}, and writes its initial files into it. */
+  public static void writeFiles(SystemDescription system, NodeAddresses node, SystemOptions options)
       throws IOException {
     writeFiles(system.files(node, options), Path.of(node.dataDirectory()));
   }

@@ -1,7 +1,7 @@
 package dev.faultline.harness.cluster;
 
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.Timekeeping;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.FaultSpec;
@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Determines the clock faults of each role, if the roles read the time in different ways. */
-record RoleClocks(SystemUnderTest system, ClusterKind kind) {
+record RoleClocks(SystemDescription system, ClusterKind kind) {
 
   /** Lists each clock fault that only some roles support among their optional faults. */
   Roles addTo(Roles roles) {
@@ -35,7 +35,7 @@ record RoleClocks(SystemUnderTest system, ClusterKind kind) {
   }
 
   private boolean supports(Role role, ClockShape shape) {
-    Timekeeping clock = system.systemOf(role.nodes().getFirst()).timekeeping();
+    Timekeeping clock = system.roleOf(role.nodes().getFirst()).timekeeping();
     // Over SSH, the host's wall clock is set, however the node reads it.
     return shape == ClockShape.RATE
         ? clock == Timekeeping.SERVED

@@ -1,8 +1,10 @@
 package dev.faultline.harness.cluster;
 
 import com.google.common.collect.Maps;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.SystemUnderTest.StatusProbe;
+import dev.faultline.harness.system.model.RoleDescription;
+import dev.faultline.harness.system.model.StatusReporting;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
@@ -22,7 +24,7 @@ public final class RoleStatusProbe implements StatusProbe {
   /** Creates the probe for the nodes of one role. */
   @FunctionalInterface
   public interface Factory {
-    StatusProbe create(SystemUnderTest system, Map<String, InetSocketAddress> endpoints);
+    StatusProbe create(RoleDescription role, Map<String, InetSocketAddress> endpoints);
   }
 
   private final Map<String, StatusProbe> byNode = new LinkedHashMap<>();
@@ -34,19 +36,21 @@ public final class RoleStatusProbe implements StatusProbe {
 
   /** Returns the probe for the nodes at {@code endpoints}, or null if none reports its status. */
   public static @Nullable StatusProbe of(
-      SystemUnderTest system, Map<String, InetSocketAddress> endpoints, Factory factory) {
-    Roles roles = system.roles(List.copyOf(endpoints.keySet()));
+      SystemDescription system, Map<String, InetSocketAddress> endpoints, Factory factory) {
+    Roles roles = system.layoutOf(List.copyOf(endpoints.keySet()));
     if (roles.supporting().isEmpty()) {
-      return system.reportsStatus() ? factory.create(system, endpoints) : null;
+      return system.has(StatusReporting.class)
+          ? factory.create(system.clientRole(), endpoints)
+          : null;
     }
     RoleStatusProbe all = new RoleStatusProbe(roles.clientNodes());
-    Map<List<String>, SystemUnderTest> reporters = new LinkedHashMap<>();
-    if (system.reportsStatus()) {
-      reporters.put(roles.clientNodes(), system);
+    Map<List<String>, RoleDescription> reporters = new LinkedHashMap<>();
+    if (system.has(StatusReporting.class)) {
+      reporters.put(roles.clientNodes(), system.clientRole());
     }
     roles.supporting().stream()
         .filter(Role::reportsLeader)
-        .forEach(role -> reporters.put(role.nodes(), system.systemOf(role.nodes().getFirst())));
+        .forEach(role -> reporters.put(role.nodes(), system.roleOf(role.nodes().getFirst())));
     reporters.forEach((nodes, reporter) -> {
       StatusProbe probe = factory.create(reporter, Maps.filterKeys(endpoints, nodes::contains));
       nodes.forEach(node -> all.byNode.put(node, probe));
@@ -54,11 +58,9 @@ public final class RoleStatusProbe implements StatusProbe {
     return all.byNode.isEmpty() ? null : all;
   }
 
-  /** Returns the system whose driver queries the status of {@code node}. */
-  public static SystemUnderTest reporterOf(SystemUnderTest system, String node) {
-    return system.roles(List.of(node)).clientNodes().contains(node)
-        ? system
-        : system.systemOf(node);
+  /** The {@link Factory} that uses the role's own probe. */
+  public static StatusProbe open(RoleDescription role, Map<String, InetSocketAddress> endpoints) {
+    return role.ability(StatusReporting.class).orElseThrow().probe(endpoints);
   }
 
   @Override

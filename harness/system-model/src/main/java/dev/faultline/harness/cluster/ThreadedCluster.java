@@ -7,6 +7,7 @@ import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.Timekeeping;
+import dev.faultline.harness.system.model.MembershipChanges;
 import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockReading;
@@ -94,7 +95,8 @@ public final class ThreadedCluster implements ManagedCluster {
             layout.system(),
             infrastructure.clients(),
             Maps.filterKeys(
-                infrastructure.metrics(), node -> layout.system().systemOf(node).servesMetrics()));
+                infrastructure.metrics(),
+                node -> layout.system().roleOf(node).network().servesMetrics()));
     for (String node : nodes.keySet()) {
       threads.put(
           node,
@@ -102,13 +104,16 @@ public final class ThreadedCluster implements ManagedCluster {
               Thread.ofPlatform().daemon().name(kind.label() + "-" + node).factory()));
     }
     this.members =
-        layout.system().changesMembers()
-            ? new MemberChanges(
-                replaceableNodes(),
-                layout.system().membership(infrastructure.clients(), addresses),
-                new Hosts(),
-                CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS))
-            : null;
+        layout
+            .system()
+            .abilityOfAnyRole(MembershipChanges.class)
+            .map(changes ->
+                new MemberChanges(
+                    replaceableNodes(),
+                    changes.connect(infrastructure.clients(), addresses),
+                    new Hosts(),
+                    CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS)))
+            .orElse(null);
   }
 
   private List<String> replaceableNodes() {
@@ -308,7 +313,7 @@ public final class ThreadedCluster implements ManagedCluster {
   }
 
   private boolean servesClock(String node) {
-    return layout.system().systemOf(node).timekeeping() == Timekeeping.SERVED;
+    return layout.system().roleOf(node).timekeeping() == Timekeeping.SERVED;
   }
 
   @Override

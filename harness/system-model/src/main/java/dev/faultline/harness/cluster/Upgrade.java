@@ -1,7 +1,7 @@
 package dev.faultline.harness.cluster;
 
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.util.List;
 
 /**
@@ -14,7 +14,7 @@ import java.util.List;
  * @param nodes the nodes that are upgraded
  */
 public record Upgrade(
-    SystemUnderTest system, SystemOptions options, String from, String to, List<String> nodes) {
+    SystemDescription system, SystemOptions options, String from, String to, List<String> nodes) {
   public Upgrade {
     nodes = List.copyOf(nodes);
   }

@@ -8,6 +8,7 @@ import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemAdapter;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.ClientFactory;
@@ -78,7 +79,10 @@ class NodeProbesTest {
     clients.put("n1", at(1));
     clients.put("n2", at(2));
     clients.put("n3", at(3));
-    return new NodeProbes(new Told(reportsStatus), clients, Map.of("n1", at(101), "n2", at(102)));
+    return new NodeProbes(
+        SystemAdapter.describe(new Told(reportsStatus)),
+        clients,
+        Map.of("n1", at(101), "n2", at(102)));
   }
 
   private static InetSocketAddress at(int port) {

@@ -8,6 +8,7 @@ import dev.faultline.harness.system.JavaSystem;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.model.SystemAdapter;
 import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,7 +41,7 @@ class ThreadedClusterTest {
       new ThreadedCluster(
           ClusterKind.PROCESS,
           new ClusterLayout(
-              new Replaceable(),
+              SystemAdapter.describe(new Replaceable()),
               SystemOptions.STANDARD,
               List.of("n1", "n2"),
               LinkBackend.DIRECT,
@@ -49,7 +50,7 @@ class ThreadedClusterTest {
               Path.of("logs"),
               Optional.empty(),
               false),
-          new DirectLinks(new Replaceable(), Map.of()),
+          new DirectLinks(SystemAdapter.describe(new Replaceable()), Map.of()),
           new ClusterInfrastructure(
               Map.of("n1", ADDRESS, "n2", ADDRESS), Map.of(), SOON, this::takeAwayTheRest),
           Map.of("n1", new Node("n1"), "n2", new Node("n2")),

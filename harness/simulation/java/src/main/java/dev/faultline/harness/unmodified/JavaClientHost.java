@@ -14,8 +14,11 @@ import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.etcd.EtcdDriver;
+import dev.faultline.harness.system.model.MembershipChanges;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.harness.unmodified.SharedLoader.IsolatedClientLoader;
 import dev.faultline.harness.unmodified.hooks.Hooks;
 import dev.faultline.harness.unmodified.hooks.Statics;
@@ -36,6 +39,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +56,7 @@ final class JavaClientHost extends ClientHost {
         }
 
         @Override
-        public ClientHost create(SystemUnderTest system, SimulationContext context)
+        public ClientHost create(SystemDescription system, SimulationContext context)
             throws EnvironmentException {
           return JavaClientHost.create(system, context);
         }
@@ -64,7 +68,7 @@ final class JavaClientHost extends ClientHost {
         }
       };
 
-  private final SystemUnderTest system;
+  private final SystemDescription system;
   private final SimulationContext context;
   private final JavaFdTable files = new JavaFdTable();
   private final JavaThreadScheduler threadScheduler;
@@ -74,7 +78,7 @@ final class JavaClientHost extends ClientHost {
   private @Nullable JavaProcess process;
   private @Nullable NodeProbes probes;
 
-  private JavaClientHost(SystemUnderTest system, SimulationContext context) {
+  private JavaClientHost(SystemDescription system, SimulationContext context) {
     super(context, () -> JavaThreadScheduler.current().now());
     this.system = system;
     this.context = context;
@@ -88,7 +92,7 @@ final class JavaClientHost extends ClientHost {
             context.watch());
   }
 
-  static JavaClientHost create(SystemUnderTest system, SimulationContext context)
+  static JavaClientHost create(SystemDescription system, SimulationContext context)
       throws EnvironmentException {
     if (PROVIDER.needsPatchedJvm()) {
       throw new EnvironmentException(
@@ -139,7 +143,7 @@ final class JavaClientHost extends ClientHost {
         runNow(() -> {
           // Otherwise it would be created lazily, at an unpredictable time.
           Objects.requireNonNull(process().commonPool());
-          SystemUnderTest isolated = isolatedSystem();
+          SystemDescription isolated = isolatedSystem();
           return new NodeProbes(
               isolated,
               addresses,
@@ -147,10 +151,10 @@ final class JavaClientHost extends ClientHost {
               RoleStatusProbe.of(
                   isolated,
                   addresses,
-                  (roleSystem, endpoints) ->
+                  (role, endpoints) ->
                       etcdDriverOf(endpoints.keySet().iterator().next()).isPresent()
                           ? eventLoopProbe.orElseThrow()
-                          : roleSystem.statusProbe(endpoints)));
+                          : RoleStatusProbe.open(role, endpoints)));
         });
   }
 
@@ -162,13 +166,20 @@ final class JavaClientHost extends ClientHost {
   }
 
   /** Returns the system with clients that share no state with earlier runs. Runs in the process. */
-  private SystemUnderTest isolatedSystem() {
-    SystemUnderTest isolated = IsolatedClientLoader.isolate(system);
-    return tls().isEmpty() ? isolated : isolated.withTls(tls().get()).orElseThrow();
+  private SystemDescription isolatedSystem() {
+    Optional<SystemDriver> driver = IsolatedClientLoader.isolatedDriverOf(system);
+    if (tls().isEmpty()) {
+      return driver.map(system::withDriver).orElse(system);
+    }
+    SSLContext context = tls().get();
+    SystemDescription secured = system.withTls(context).orElseThrow();
+    return driver
+        .map(each -> secured.withDriver(each.withTls(context).orElseThrow()))
+        .orElse(secured);
   }
 
   private Optional<EtcdDriver> etcdDriverOf(String node) {
-    return EventLoopEtcdClients.etcd(RoleStatusProbe.reporterOf(system, node));
+    return EventLoopEtcdClients.etcd(system.roleOf(node).driver());
   }
 
   private ClientSockets sockets() {
@@ -187,7 +198,13 @@ final class JavaClientHost extends ClientHost {
   @Override
   public Membership membership(Map<String, NodeAddresses> nodes) {
     return new SimulatedMembership(
-        runNow(() -> isolatedSystem().membership(addresses, nodes)), threadScheduler, process());
+        runNow(() ->
+            isolatedSystem()
+                .abilityOfAnyRole(MembershipChanges.class)
+                .orElseThrow()
+                .connect(addresses, nodes)),
+        threadScheduler,
+        process());
   }
 
   @Override
@@ -224,7 +241,7 @@ final class JavaClientHost extends ClientHost {
 
   @Override
   public ClientFactory clients(Duration timeout) {
-    if (EventLoopEtcdClients.etcd(system).isPresent()) {
+    if (EventLoopEtcdClients.etcd(system.driver()).isPresent()) {
       return new EventLoopEtcdClients(forGrpc(sockets()), addresses, timeout);
     }
     Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();

@@ -13,7 +13,7 @@ import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.programs.ProgramCluster;
 import dev.faultline.harness.simulation.programs.ScratchFolder;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * The simulator for unmodified Java servers. The nodes run in this JVM, and share its thread
  * scheduler with the clients.
  */
-record JavaSimulator(SystemUnderTest system, SystemOptions options) implements Simulator {
+record JavaSimulator(SystemDescription system, SystemOptions options) implements Simulator {
 
   @Override
   public Platform platform() {

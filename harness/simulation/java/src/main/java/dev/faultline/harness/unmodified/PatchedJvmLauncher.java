@@ -8,7 +8,7 @@ import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.harness.unmodified.hooks.Hooks;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,7 +58,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
   }
 
   @Override
-  public Simulator simulator(SystemUnderTest system, SystemOptions options, Launch launch)
+  public Simulator simulator(SystemDescription system, SystemOptions options, Launch launch)
       throws EnvironmentException {
     JavaCommand.of(launch);
     return new JavaSimulator(system, options);

@@ -1,10 +1,9 @@
 package dev.faultline.harness.unmodified;
 
-import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.SystemDriver;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.etcd.EtcdDriver;
 import dev.faultline.harness.system.etcd.EtcdServer;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -245,16 +244,16 @@ final class SharedLoader extends URLClassLoader {
     }
 
     /**
-     * Returns a version of {@code system} whose clients are isolated from the host. Must be called
-     * by the process that uses them.
+     * Returns a driver for {@code system} whose clients are isolated from the host; empty if its
+     * driver already has a separate loader. Must be called by the process that uses the clients.
      */
-    static SystemUnderTest isolate(SystemUnderTest system) {
-      if (system instanceof EtcdServer) {
-        return (SystemUnderTest) newIsolatedInstance(system.getClass());
+    static Optional<SystemDriver> isolatedDriverOf(SystemDescription system) {
+      if (!(system.driver() instanceof EtcdDriver driver)) {
+        return Optional.empty();
       }
-      return system instanceof DriverBackedSystem driven && driven.driver() instanceof EtcdDriver
-          ? driven.with((SystemDriver) newIsolatedInstance(EtcdDriver.class))
-          : system; // Its driver already has a separate loader.
+      boolean isWholeSystem = driver instanceof EtcdServer && !system.hasNamedRoles();
+      return Optional.of(
+          (SystemDriver) newIsolatedInstance(isWholeSystem ? driver.getClass() : EtcdDriver.class));
     }
 
     private static Object newIsolatedInstance(Class<?> type) {

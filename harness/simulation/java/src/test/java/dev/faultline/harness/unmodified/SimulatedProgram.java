@@ -15,6 +15,7 @@ import dev.faultline.harness.system.JavaSystem;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.model.SystemAdapter;
 import dev.faultline.nemeses.plan.FailpointText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -166,7 +167,8 @@ final class SimulatedProgram {
             false,
             Optional.empty());
     Simulator simulator =
-        new JavaSimulator(new OneProgram(program, arguments), SystemOptions.STANDARD);
+        new JavaSimulator(
+            SystemAdapter.describe(new OneProgram(program, arguments)), SystemOptions.STANDARD);
     AtomicReference<VirtualCluster> made = new AtomicReference<>();
     scheduler.post(() -> {
       try {

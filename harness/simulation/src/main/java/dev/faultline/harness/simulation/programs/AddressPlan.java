@@ -3,7 +3,7 @@ package dev.faultline.harness.simulation.programs;
 import dev.faultline.harness.simulation.kernel.Host;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.SimulatedHosts;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
@@ -15,7 +15,7 @@ import java.util.function.ToIntFunction;
 /**
  * Assigns addresses and ports to the nodes of a {@link ProgramCluster}. See {@link SimulatedHosts}.
  */
-record AddressPlan(SystemUnderTest system, List<String> nodes) {
+record AddressPlan(SystemDescription system, List<String> nodes) {
 
   /** The first of the blocks of ports, one per node, at the loopback address. */
   private static final int FIRST_PORT = 20_000;
@@ -49,7 +49,7 @@ record AddressPlan(SystemUnderTest system, List<String> nodes) {
 
   /** Returns the number of an additional port of {@code node}. */
   int port(String name, String node) {
-    Map<String, Integer> declared = system.systemOf(node).morePorts();
+    Map<String, Integer> declared = system.roleOf(node).network().extraPorts();
     return isSeparate(node)
         ? Objects.requireNonNull(declared.get(name))
         : assignedPort(node, COMMON_PORTS + List.copyOf(declared.keySet()).indexOf(name));
@@ -81,6 +81,6 @@ record AddressPlan(SystemUnderTest system, List<String> nodes) {
   }
 
   private SimulatedHosts hosts(String node) {
-    return system.systemOf(node).simulatedHosts();
+    return system.roleOf(node).network().simulatedHosts();
   }
 }

@@ -10,7 +10,7 @@ import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.grpc.ClientLoop;
@@ -47,7 +47,7 @@ public abstract class ClientHost implements AutoCloseable {
      *
      * @throws EnvironmentException if this JVM cannot run such a host
      */
-    ClientHost create(SystemUnderTest system, SimulationContext context)
+    ClientHost create(SystemDescription system, SimulationContext context)
         throws EnvironmentException;
 
     /** Runs the event loop; see {@link ProgramLoop#runToEnd}. */

@@ -5,12 +5,10 @@ import dev.faultline.harness.cluster.NodeProbes;
 import dev.faultline.harness.cluster.RoleStatusProbe;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulationContext;
-import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.HealthCheck;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemDriver;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.SystemUnderTest.StatusProbe;
 import dev.faultline.harness.system.driver.EventLoopHttp;
 import dev.faultline.harness.system.driver.HttpDriver;
@@ -18,11 +16,13 @@ import dev.faultline.harness.system.driver.HttpReply;
 import dev.faultline.harness.system.driver.NoDriver;
 import dev.faultline.harness.system.etcd.EtcdDriver;
 import dev.faultline.harness.system.etcd.EtcdMembership;
-import dev.faultline.harness.system.file.DeclaredSystem;
+import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.harness.system.file.EtcdSystem;
+import dev.faultline.harness.system.model.RoleDescription;
+import dev.faultline.harness.system.model.RoleQueries;
+import dev.faultline.harness.system.model.StatusReporting;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NodeStatus;
-import dev.faultline.nemeses.Role;
-import dev.faultline.nemeses.Roles;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.grpc.ClientLoop;
 import java.io.IOException;
@@ -31,7 +31,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -59,7 +58,7 @@ public final class EventLoopClientHost extends ClientHost {
         }
 
         @Override
-        public ClientHost create(SystemUnderTest system, SimulationContext context) {
+        public ClientHost create(SystemDescription system, SimulationContext context) {
           return new EventLoopClientHost(system, context);
         }
 
@@ -76,7 +75,7 @@ public final class EventLoopClientHost extends ClientHost {
    */
   private static final long PROBE_START_NANOS = 2_000;
 
-  private final SystemUnderTest system;
+  private final SystemDescription system;
   private final SystemDriver driver;
   private final VirtualScheduler scheduler;
   private final ClientLoop loop = new ClientSockets(network(), () -> NAME);
@@ -89,36 +88,32 @@ public final class EventLoopClientHost extends ClientHost {
   private Map<String, InetSocketAddress> metrics = Map.of();
   private @Nullable StatusProbe statusProbe;
 
-  private EventLoopClientHost(SystemUnderTest system, SimulationContext context) {
+  private EventLoopClientHost(SystemDescription system, SimulationContext context) {
     super(context, context.scheduler()::nowNanos);
     this.system = system;
-    this.driver = driverOf(system);
+    this.driver = system.driver();
     this.scheduler = context.scheduler();
   }
 
   /** Returns whether the clients and probes of {@code system} can run on the event loop. */
-  public static boolean supports(SystemUnderTest system) {
-    Roles roles = system.roles(List.of());
+  public static boolean supports(SystemDescription system) {
     boolean queriesNeedThreads =
-        system instanceof DriverBackedSystem driven
-            && driven.roleQueries().targets().values().stream()
-                .anyMatch(target -> !(target.driver() instanceof HttpDriver));
-    return supportsDriver(system)
+        system.ability(RoleQueries.class).stream()
+            .flatMap(queries -> queries.targets().values().stream())
+            .anyMatch(target -> !(target.driver() instanceof HttpDriver));
+    return supportsDriver(system.driver())
         && !queriesNeedThreads
-        && roles.supporting().stream()
-            .filter(Role::reportsLeader)
-            .allMatch(role -> supportsDriver(system.systemOf(role.nodes().getFirst())));
+        && system.roles().values().stream()
+            .filter(role -> role.has(StatusReporting.class))
+            .allMatch(role -> supportsDriver(role.driver()));
   }
 
-  private static boolean supportsDriver(SystemUnderTest system) {
-    SystemDriver driver = driverOf(system);
-    return system instanceof DriverBackedSystem
-        ? driver instanceof EtcdDriver || driver instanceof HttpDriver || driver instanceof NoDriver
-        : system instanceof EtcdSystem;
-  }
-
-  private static SystemDriver driverOf(SystemUnderTest system) {
-    return system instanceof DriverBackedSystem driven ? driven.driver() : system;
+  private static boolean supportsDriver(SystemDriver driver) {
+    return driver instanceof EtcdServer
+        ? driver instanceof EtcdSystem
+        : driver instanceof EtcdDriver
+            || driver instanceof HttpDriver
+            || driver instanceof NoDriver;
   }
 
   @Override
@@ -130,12 +125,11 @@ public final class EventLoopClientHost extends ClientHost {
     statusProbe = RoleStatusProbe.of(system, clients, this::statusProbe);
   }
 
-  private StatusProbe statusProbe(
-      SystemUnderTest roleSystem, Map<String, InetSocketAddress> nodes) {
-    return switch (driverOf(roleSystem)) {
+  private StatusProbe statusProbe(RoleDescription role, Map<String, InetSocketAddress> nodes) {
+    return switch (role.driver()) {
       case EtcdDriver etcd -> etcd.statusProbe(new EventLoopEtcdClients.Calls(grpcLoop, nodes));
       case HttpDriver httpDriver -> httpDriver.statusProbe(httpLoop, nodes);
-      default -> throw new IllegalStateException(roleSystem.name() + " needs threads");
+      default -> throw new IllegalStateException(role.driver() + " needs threads");
     };
   }
 
@@ -143,20 +137,12 @@ public final class EventLoopClientHost extends ClientHost {
   public ClientFactory clients(Duration timeout) {
     return switch (driver) {
       case EtcdDriver unused -> new EventLoopEtcdClients(grpcLoop, clients, timeout);
-      case HttpDriver httpDriver -> httpClients((DriverBackedSystem) system, httpDriver, timeout);
+      case HttpDriver unused ->
+          system.openClients(
+              clients, (each, nodes) -> ((HttpDriver) each).clients(httpLoop, nodes, timeout));
       case NoDriver none -> none.clients(clients, timeout);
       default -> throw new IllegalStateException(driver + " needs threads");
     };
-  }
-
-  private ClientFactory httpClients(
-      DriverBackedSystem driven, HttpDriver httpDriver, Duration timeout) {
-    return driven
-        .roleQueries()
-        .addTo(
-            httpDriver.clients(httpLoop, driven.filterClientNodes(clients), timeout),
-            clients,
-            (roleDriver, nodes) -> ((HttpDriver) roleDriver).clients(httpLoop, nodes, timeout));
   }
 
   @Override
@@ -178,11 +164,11 @@ public final class EventLoopClientHost extends ClientHost {
   public CompletionStage<Void> checkHealth(String node) {
     InetSocketAddress client = Objects.requireNonNull(clients.get(node), node);
     return probe(() -> {
-      if (!(system.systemOf(node) instanceof DeclaredSystem declared)
-          || declared.health().isNone()) {
+      HealthCheck check = system.roleOf(node).probes().declaredCheck().orElse(HealthCheck.NONE);
+      if (check.isNone()) {
         return CompletableFuture.completedFuture(null);
       }
-      String path = declared.health().path();
+      String path = check.path();
       return path == null
           ? connect(client)
           : get(metrics.getOrDefault(node, client), path, NodeProbes.TIMEOUT).thenRun(() -> {});
@@ -236,8 +222,7 @@ public final class EventLoopClientHost extends ClientHost {
 
   @Override
   public CompletionStage<Optional<String>> version() {
-    Optional<String> declared =
-        system instanceof DeclaredSystem file ? file.version() : Optional.empty();
+    Optional<String> declared = system.info().version();
     return probe(() ->
         statusProbe == null
             ? CompletableFuture.completedFuture(declared)

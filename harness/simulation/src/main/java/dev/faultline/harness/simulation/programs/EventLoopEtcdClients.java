@@ -1,9 +1,7 @@
 package dev.faultline.harness.simulation.programs;
 
 import com.google.protobuf.Message;
-import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.SystemDriver;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.etcd.EtcdAdminTransport;
 import dev.faultline.harness.system.etcd.EtcdDriver;
 import dev.faultline.workloads.client.Client;
@@ -46,9 +44,8 @@ public record EventLoopEtcdClients(
   @Override
   public void close() {}
 
-  /** Returns the driver of {@code system} if it is an etcd driver, or else empty. */
-  public static Optional<EtcdDriver> etcd(SystemUnderTest system) {
-    SystemDriver driver = system instanceof DriverBackedSystem driven ? driven.driver() : system;
+  /** Returns {@code driver} if it is an etcd driver, or else empty. */
+  public static Optional<EtcdDriver> etcd(SystemDriver driver) {
     return driver instanceof EtcdDriver etcd ? Optional.of(etcd) : Optional.empty();
   }
 

@@ -12,7 +12,6 @@ import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeWatch;
-import dev.faultline.harness.system.SystemUnderTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The files that a node's {@linkplain SystemUnderTest#simulatedInit initialization command} writes.
+ * The files that a node's initialization command writes.
  *
  * <p>A command such as {@code initdb} can cost more than the rest of a run, so each JVM executes it
  * once. It runs in a separate simulation with a fixed seed. A run therefore starts from the same

@@ -7,7 +7,7 @@ import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * @param selectionNote a message that explains to the user why this simulator was chosen
  */
 public record LinuxSimulator(
-    SystemUnderTest system,
+    SystemDescription system,
     SystemOptions options,
     ClientHost.Provider clients,
     List<String> javaNodes,

@@ -8,8 +8,8 @@ import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.TlsFiles;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ final class NodeProvisioner {
   /** The suffix of a program's output directory. Its data directory has no suffix. */
   private static final String OUTPUT_SUFFIX = ".output";
 
-  private final SystemUnderTest system;
+  private final SystemDescription system;
   private final SystemOptions options;
   private final SimulationContext context;
   private final Path scratch;
@@ -38,7 +38,7 @@ final class NodeProvisioner {
   private @Nullable Upgrade upgrade;
 
   NodeProvisioner(
-      SystemUnderTest system, SystemOptions options, SimulationContext context, Path scratch) {
+      SystemDescription system, SystemOptions options, SimulationContext context, Path scratch) {
     this.system = system;
     this.options = options;
     this.context = context;
@@ -75,14 +75,14 @@ final class NodeProvisioner {
   }
 
   /**
-   * Fills a node's data directory with the files that {@link SystemUnderTest#simulatedInit} writes
-   * to its working directory.
+   * Fills a node's data directory with the files that its initialization command writes to its
+   * working directory.
    */
   void initializeData(String name, AddressPlan plan) throws EnvironmentException, IOException {
     NodeAddresses node = addresses(name, plan, Path.of("."));
-    List<String> command = system.simulatedInit(node, options);
+    List<String> command = system.roleOf(name).launcher().simulatedInit(node, options);
     if (!command.isEmpty()) {
-      Launch nodeLaunch = withPath(node, system.process(node, options));
+      Launch nodeLaunch = withPath(system.process(node, options));
       InitialData.of(
               node.node(),
               new Launch(command, nodeLaunch.environment()),
@@ -109,12 +109,11 @@ final class NodeProvisioner {
     Upgrade next = isUpgraded ? Objects.requireNonNull(upgrade) : null;
     Launch launch =
         next == null ? system.process(node, options) : next.system().process(node, next.options());
-    return ProgramOutput.addToSimulated(withPath(node, launch), createOutput(node.node()));
+    return ProgramOutput.addToSimulated(withPath(launch), createOutput(node.node()));
   }
 
-  private Launch withPath(NodeAddresses node, Launch launch) throws IOException {
-    boolean hasRoles = !system.roles(List.of(node.node())).named().isEmpty();
-    return hasRoles ? UserPath.addTo(launch) : UserPath.addIfNeeded(launch);
+  private Launch withPath(Launch launch) throws IOException {
+    return system.hasNamedRoles() ? UserPath.addTo(launch) : UserPath.addIfNeeded(launch);
   }
 
   /**

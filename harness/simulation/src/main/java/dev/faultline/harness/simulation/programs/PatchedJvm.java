@@ -4,7 +4,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -67,7 +67,7 @@ public interface PatchedJvm {
    * @param launch the command of one of its nodes
    * @throws EnvironmentException if that command cannot run inside a patched JVM
    */
-  Simulator simulator(SystemUnderTest system, SystemOptions options, Launch launch)
+  Simulator simulator(SystemDescription system, SystemOptions options, Launch launch)
       throws EnvironmentException;
 
   /** Returns the means to run a system's clients and probes on simulated threads. */

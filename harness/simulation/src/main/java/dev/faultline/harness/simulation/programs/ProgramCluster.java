@@ -24,9 +24,9 @@ import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.driver.EventLoopHttp;
 import dev.faultline.harness.system.file.HttpMaintenance;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
@@ -67,7 +67,7 @@ public final class ProgramCluster extends VirtualCluster {
   /** The delay before a membership change that the members have not accepted is retried. */
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-  private final SystemUnderTest system;
+  private final SystemDescription system;
   private final Platform platform;
   private final SimulationContext simulation;
   private final ClientHost clientHost;
@@ -86,7 +86,7 @@ public final class ProgramCluster extends VirtualCluster {
    * clientHost} and {@code scratch}.
    */
   public ProgramCluster(
-      SystemUnderTest system,
+      SystemDescription system,
       SystemOptions options,
       Platform platform,
       SimulationContext simulation,
@@ -123,7 +123,8 @@ public final class ProgramCluster extends VirtualCluster {
       clientHost.start(
           new ClientHost.Setup(
               plan.clients(),
-              Maps.filterKeys(plan.metrics(), node -> system.systemOf(node).servesMetrics()),
+              Maps.filterKeys(
+                  plan.metrics(), node -> system.roleOf(node).network().servesMetrics()),
               scratch.path().resolve(ClientHost.NAME),
               provisioner.createOutput(ClientHost.NAME),
               provisioner.log(ClientHost.NAME)));
@@ -436,7 +437,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public Roles roles() {
-    return system.roles(nodes());
+    return system.layoutOf(nodes());
   }
 
   @Override
@@ -481,7 +482,7 @@ public final class ProgramCluster extends VirtualCluster {
   }
 
   @Override
-  public ClientFactory clients(SystemUnderTest clientSystem, Duration timeout) {
+  public ClientFactory clients(SystemDescription clientSystem, Duration timeout) {
     return clientHost.clients(timeout);
   }
 

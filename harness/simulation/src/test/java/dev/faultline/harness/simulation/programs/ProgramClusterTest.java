@@ -11,8 +11,8 @@ import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -40,7 +40,7 @@ class ProgramClusterTest {
     Path file =
         Files.writeString(
             directory.resolve("db.yaml"), "name: db\nprogram: sh\npeers: direct\napi: none\n");
-    SystemUnderTest system = SystemFile.read(file, getClass().getClassLoader());
+    SystemDescription system = SystemFile.read(file, getClass().getClassLoader());
     ClusterEvents events =
         new ClusterEvents() {
           @Override

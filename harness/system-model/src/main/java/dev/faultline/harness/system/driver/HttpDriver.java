@@ -124,7 +124,8 @@ public record HttpDriver(
       }
     }
     requests.putAll(requestsOf(rules.commands()));
-    if (rules.isEmpty() && !(requests.containsKey("read") && requests.containsKey("write"))) {
+    if (rules.requiresReadAndWrite()
+        && !(requests.containsKey("read") && requests.containsKey("write"))) {
       throw keys.error("'read' and 'write' are required, for example  read: GET /kv/{key}");
     }
     Map<String, String> headers = new LinkedHashMap<>();

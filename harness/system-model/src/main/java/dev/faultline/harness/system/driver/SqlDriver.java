@@ -195,7 +195,8 @@ public record SqlDriver(
               statements.put(f, Statement.of(text, f.equals("scan") ? BOUNDS : PARAMETERS)));
     }
     Map<String, List<Statement>> customStatements = statementsOf(rules.commands());
-    if (rules.isEmpty() && !(statements.containsKey("read") && statements.containsKey("write"))) {
+    if (rules.requiresReadAndWrite()
+        && !(statements.containsKey("read") && statements.containsKey("write"))) {
       throw keys.error(
           "'read' and 'write' are required, for example  read: select v from kv where k = :key");
     }

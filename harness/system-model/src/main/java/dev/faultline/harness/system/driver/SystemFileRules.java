@@ -1,11 +1,13 @@
 package dev.faultline.harness.system.driver;
 
+import com.google.common.collect.Iterables;
 import dev.faultline.checkers.rules.Condition;
 import dev.faultline.checkers.rules.Occurrences;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.SystemDriver;
+import dev.faultline.harness.system.model.RoleQueries;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.HumanDuration;
@@ -40,8 +42,11 @@ import java.util.stream.Stream;
  *
  * @param commands the implementation of each operation and the query of each rule that names no
  *     role, by name
+ * @param requiresReadAndWrite whether the program gets clients that have only the standard
+ *     operations
  */
-public record SystemFileRules(RulesWorkload workload, Map<String, Command> commands) {
+public record SystemFileRules(
+    RulesWorkload workload, Map<String, Command> commands, boolean requiresReadAndWrite) {
 
   public static final String OPERATIONS_KEY = "operations";
   public static final String RULES_KEY = "rules";
@@ -115,10 +120,6 @@ public record SystemFileRules(RulesWorkload workload, Map<String, Command> comma
     }
   }
 
-  boolean isEmpty() {
-    return workload.rules().isEmpty();
-  }
-
   /** Returns the name under which the system file defines {@code operation}. */
   static String commandOf(Operation operation) {
     return operation instanceof NamedOperation named ? named.name() : operation.f();
@@ -146,8 +147,10 @@ public record SystemFileRules(RulesWorkload workload, Map<String, Command> comma
    * Reads the operations and rules of {@code system}.
    *
    * @param roles the roles and nodes that a rule may name
+   * @param hasClients whether the workload talks to the program
    */
-  public static SystemFileRules read(YamlNode.Mapping system, List<String> roles) {
+  public static SystemFileRules read(
+      YamlNode.Mapping system, List<String> roles, boolean hasClients) {
     Map<String, Command> commands = new LinkedHashMap<>();
     List<ChangeType> kinds = new ArrayList<>();
     for (Map.Entry<String, YamlNode.Entry> declared :
@@ -179,7 +182,8 @@ public record SystemFileRules(RulesWorkload workload, Map<String, Command> comma
       throw system.error("'operations' requires 'rules'; add at least one rule to check");
     }
     rules.stream().filter(rule -> !rule.role().isEmpty()).map(Rule::name).forEach(commands::remove);
-    return new SystemFileRules(new RulesWorkload(kinds, rules), commands);
+    return new SystemFileRules(
+        new RulesWorkload(kinds, rules), commands, hasClients && rules.isEmpty());
   }
 
   private static void requireRole(YamlNode.Text role, List<String> roles) {
@@ -195,11 +199,24 @@ public record SystemFileRules(RulesWorkload workload, Map<String, Command> comma
   }
 
   /**
-   * Returns a driver for the rules of {@code system} that name {@code role}; empty if none does.
+   * Returns where the rules of {@code system} that name {@code role} or one of its {@code nodes}
+   * send their queries, by the name that they use.
    *
    * @param roleDriver the role's driver. Unless it uses JDBC, the queries are HTTP requests
    */
-  public static Optional<SystemDriver> driverOfRole(
+  public static Map<String, RoleQueries.Target> queriesOf(
+      YamlNode.Mapping system, String role, List<String> nodes, SystemDriver roleDriver) {
+    Map<String, RoleQueries.Target> targets = new LinkedHashMap<>();
+    for (String name : Iterables.concat(List.of(role), nodes)) {
+      List<String> queried = name.equals(role) ? nodes : List.of(name);
+      driverOfRole(system, name, roleDriver)
+          .ifPresent(driver -> targets.put(name, new RoleQueries.Target(queried, driver)));
+    }
+    return targets;
+  }
+
+  /** Returns a driver for the rules that name {@code role}; empty if none does. */
+  private static Optional<SystemDriver> driverOfRole(
       YamlNode.Mapping system, String role, SystemDriver roleDriver) {
     Map<String, Command> queries = new LinkedHashMap<>();
     for (Map.Entry<String, YamlNode.Entry> declared :
@@ -221,7 +238,7 @@ public record SystemFileRules(RulesWorkload workload, Map<String, Command> comma
             .texts()
             .getFirst()
             .error(
-                "the role '%s' has no 'jdbc', so the query must be an HTTP request, such as  GET /orders"
+                "the role '%s' has no 'jdbc', so the query must be an HTTP request, such as  GET /orders; for SQL, give it a 'jdbc' with a 'url' under 'roles'"
                     .formatted(role));
       }
     }

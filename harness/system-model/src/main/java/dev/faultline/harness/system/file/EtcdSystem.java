@@ -10,11 +10,11 @@ import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.Variants;
 import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.harness.system.machine.Program;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -54,7 +54,10 @@ public final class EtcdSystem extends EtcdServer {
   private final @Nullable String version;
 
   /** Loaded lazily, because most commands instantiate this system only to get its name. */
-  private final Supplier<SystemUnderTest> delegate = Suppliers.memoize(this::read);
+  private static final Supplier<SystemDescription> FILE =
+      Suppliers.memoize(() -> SystemFile.fromResource("etcd.yaml"));
+
+  private final Supplier<SystemDescription> delegate = Suppliers.memoize(this::read);
 
   /** Creates the system, without TLS or a version requirement. */
   public EtcdSystem() {
@@ -67,8 +70,8 @@ public final class EtcdSystem extends EtcdServer {
     this.version = version;
   }
 
-  private SystemUnderTest read() {
-    SystemUnderTest plain = SystemFile.fromResource("etcd.yaml");
+  private SystemDescription read() {
+    SystemDescription plain = FILE.get();
     SSLContext context = tls();
     return context == null ? plain : plain.withTls(context).orElseThrow();
   }
@@ -158,7 +161,7 @@ public final class EtcdSystem extends EtcdServer {
 
   @Override
   public PeerRouting peerRouting() {
-    return delegate.get().peerRouting();
+    return delegate.get().clientRole().network().peerRouting();
   }
 
   @Override
@@ -185,6 +188,6 @@ public final class EtcdSystem extends EtcdServer {
   @Override
   public CompletionStage<Long> probePeer(
       InetSocketAddress address, int payloadBytes, Duration timeout) {
-    return delegate.get().probePeer(address, payloadBytes, timeout);
+    return delegate.get().clientRole().probes().probePeer(address, payloadBytes, timeout);
   }
 }

@@ -5,7 +5,6 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.TlsFiles;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -40,19 +39,13 @@ public final class FaultCommandValidator {
   }
 
   /**
-   * Like {@link #validate}, for the {@code members} commands of {@code system}, if it has any.
+   * Like {@link #validate}, for the {@code members} commands of a system file.
    *
    * @param inContainers whether {@code {data}} is a path inside a container. The commands run on
    *     this machine, where the same path may hold real data, so they must not use it.
    */
-  public static void validateMembers(SystemUnderTest system, String data, boolean inContainers) {
-    if (system instanceof MultiRoleSystem roles) {
-      roles.roleDefinitions().forEach(role -> validateMembers(role.system(), data, inContainers));
-    }
-    if (!(system instanceof FileDefinedSystem described) || described.members().isEmpty()) {
-      return;
-    }
-    MemberCommands.Templates commands = described.members().get();
+  static void validateMembers(
+      MemberCommands.Templates commands, String data, boolean inContainers) {
     for (List<Template> command :
         List.of(commands.list(), commands.remove(), commands.add(), commands.promote())) {
       if (inContainers && command.stream().anyMatch(word -> word.uses("data"))) {

@@ -5,6 +5,7 @@ import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.machine.LocalCommand;
+import dev.faultline.harness.system.model.MembershipChanges;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -52,7 +53,20 @@ record MemberCommands(
       List<Template> remove,
       List<Template> add,
       List<Template> promote,
-      List<Template> joinArguments) {}
+      List<Template> joinArguments)
+      implements MembershipChanges {
+
+    @Override
+    public Membership connect(
+        Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
+      return new MemberCommands(this, endpoints, nodes);
+    }
+
+    @Override
+    public void validate(String dataDirectory, boolean inContainers) {
+      FaultCommandValidator.validateMembers(this, dataDirectory, inContainers);
+    }
+  }
 
   MemberCommands(
       Templates templates,

@@ -248,16 +248,18 @@ public final class RoleLayout {
     return roles.values().stream().flatMap(role -> role.file().stream()).toList();
   }
 
-  /** Returns the template variables for addresses, each with the nodes that it stands for. */
-  Map<String, String> variables() {
+  RoleNames names() {
+    List<String> names = new ArrayList<>();
     Map<String, String> variables = new LinkedHashMap<>();
     for (Entry role : roles.values()) {
+      names.add(role.name());
+      names.addAll(role.nodes());
       for (String suffix : Template.ROLE_SUFFIXES) {
         variables.put(role.name() + suffix, String.join(",", role.nodes()));
         role.nodes().forEach(node -> variables.put(node + suffix, node));
       }
     }
-    return variables;
+    return new RoleNames(names, variables);
   }
 
   /** Returns whether it is known that no connection between local processes has a proxy. */

@@ -1,13 +1,12 @@
 package dev.faultline.harness.system.file;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.PeerRouting;
-import dev.faultline.harness.system.RoleQueries;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.driver.SystemFileRules;
+import dev.faultline.harness.system.model.RoleQueries;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,7 +80,7 @@ record RoleReader(
           SetupStepDefinition.KEY,
           "description");
 
-  MultiRoleSystem system() throws IOException {
+  SystemDescription system() throws IOException {
     keys.entries()
         .forEach((key, entry) -> {
           if (NODE_KEYS.contains(key)) {
@@ -90,7 +89,7 @@ record RoleReader(
                 "in a file with 'roles', '" + key + "' belongs to one of the roles");
           }
         });
-    FileDefinedSystem top = topLevel();
+    ProgramDefinition top = topLevel();
     List<RoleDefinition> roles = new ArrayList<>();
     for (RoleLayout.Entry role : layout.roles()) {
       roles.add(role.isInline() ? readInlineRole(role) : readIncludingRole(role));
@@ -98,16 +97,14 @@ record RoleReader(
     roles.forEach(role -> requireClientPort(role, roles));
     RoleDefinition clients = roles.get(layout.roles().indexOf(layout.clientRole()));
     boolean hasTopLevelDriver = !clients.entry().isInline() && SystemFile.declaresApi(keys);
-    MultiRoleSystem system =
-        new MultiRoleSystem(
+    return new RolesDefinition(
             top,
             layout,
             roles,
             hasTopLevelDriver ? top.driver() : clients.driver(),
-            (hasTopLevelDriver ? top : clients.system()).rules(),
-            roleQueries(roles));
-    var unused = system.startStages(layout.nodes()); // Validates the setup steps.
-    return system;
+            hasTopLevelDriver ? top.rules() : clients.system().rules(),
+            roleQueries(roles))
+        .describe();
   }
 
   /** Gives each role that a rule names a driver for that rule's query. */
@@ -120,17 +117,14 @@ record RoleReader(
             .orElse(keys);
     Map<String, RoleQueries.Target> targets = new LinkedHashMap<>();
     for (RoleDefinition role : roles) {
-      for (String name : Iterables.concat(List.of(role.name()), role.nodes())) {
-        List<String> nodes = name.equals(role.name()) ? role.nodes() : List.of(name);
-        SystemFileRules.driverOfRole(declaring, name, role.driver())
-            .ifPresent(driver -> targets.put(name, new RoleQueries.Target(nodes, driver)));
-      }
+      targets.putAll(
+          SystemFileRules.queriesOf(declaring, role.name(), role.nodes(), role.driver()));
     }
     return new RoleQueries(targets);
   }
 
   /** Reads the top-level keys, except those that the client role takes over. */
-  private FileDefinedSystem topLevel() throws IOException {
+  private ProgramDefinition topLevel() throws IOException {
     Map<String, YamlNode.Entry> top = new LinkedHashMap<>(keys.entries());
     if (layout.clientRole().isInline()) {
       top.keySet().retainAll(FILE_LEVEL_KEYS);
@@ -138,7 +132,8 @@ record RoleReader(
       top.keySet().removeAll(List.of(SystemFileRules.OPERATIONS_KEY, SystemFileRules.RULES_KEY));
     }
     top.put(PROGRAM, SystemFile.entry(keys, "none"));
-    return read(keys.location(), top, true);
+    return read(
+        keys.location(), top, !layout.clientRole().isInline() && SystemFile.declaresApi(keys));
   }
 
   private RoleDefinition readInlineRole(RoleLayout.Entry role) throws IOException {
@@ -159,17 +154,18 @@ record RoleReader(
             }
           });
     }
-    FileDefinedSystem system = read(role.location(), merged, !hasClients);
+    ProgramDefinition system = read(role.location(), merged, hasClients);
     if (!hasClients && !merged.containsKey(HEALTH) && !hasClientPort(role, system)) {
       merged.put(HEALTH, SystemFile.entry(role.keys(), "none"));
-      system = read(role.location(), merged, true);
+      system = read(role.location(), merged, false);
     }
     return new RoleDefinition(role, system, Optional.empty());
   }
 
-  private static boolean hasClientPort(RoleLayout.Entry role, FileDefinedSystem system) {
+  private static boolean hasClientPort(RoleLayout.Entry role, ProgramDefinition system) {
     return role.keys().childMapping("ports", List.of()).value("client").isPresent()
         || system
+            .launcher()
             .templates()
             .flatMap(template -> template.variables().stream())
             .anyMatch(variable ->
@@ -179,9 +175,7 @@ record RoleReader(
 
   /** Rejects the use of an address at which no node listens. */
   private static void requireClientPort(RoleDefinition role, List<RoleDefinition> all) {
-    if (!role.entry().isInline()
-        || !(role.system() instanceof FileDefinedSystem system)
-        || hasClientPort(role.entry(), system)) {
+    if (!role.entry().isInline() || hasClientPort(role.entry(), role.definition().orElseThrow())) {
       return;
     }
     for (RoleDefinition other : all) {
@@ -227,17 +221,23 @@ record RoleReader(
                     .formatted(key));
           }
         });
-    SystemUnderTest system = role.file().isPresent() ? includedFile(role) : registeredSystem(role);
+    Optional<ProgramDefinition> included =
+        role.file().isPresent() ? Optional.of(includedFile(role)) : Optional.empty();
+    SystemDescription system =
+        included.map(ProgramDefinition::describe).orElseGet(() -> registeredSystem(role));
     Map<String, YamlNode.Entry> roleEntries = new LinkedHashMap<>(role.keys().entries());
     roleEntries.keySet().removeAll(List.of(OPTIONS, "image"));
     roleEntries.put(PROGRAM, SystemFile.entry(role.keys(), role.name()));
     Optional.ofNullable(role.included().entries().get("ports"))
         .ifPresent(ports -> roleEntries.put("ports", ports));
     return new RoleDefinition(
-        role, system, Optional.of(read(role.location(), withSharedKeys(role, roleEntries), true)));
+        role,
+        system,
+        included,
+        Optional.of(read(role.location(), withSharedKeys(role, roleEntries), false)));
   }
 
-  private SystemUnderTest includedFile(RoleLayout.Entry role) throws IOException {
+  private ProgramDefinition includedFile(RoleLayout.Entry role) throws IOException {
     List<String> settings = optionValues(role);
     role.keys().list("arguments").forEach(argument -> settings.add(argument.value()));
     settings.addAll(arguments);
@@ -257,8 +257,8 @@ record RoleReader(
             SystemFile.isFilePath(name) ? Optional.empty() : BuiltInSystems.version(name),
             settings,
             loader,
-            layout.variables())
-        .system();
+            layout.names())
+        .read(role.equals(layout.clientRole()));
   }
 
   /** Returns the role's values for the options of its system, as {@code NAME=VALUE}. */
@@ -281,7 +281,7 @@ record RoleReader(
     return values;
   }
 
-  private SystemUnderTest registeredSystem(RoleLayout.Entry role) {
+  private SystemDescription registeredSystem(RoleLayout.Entry role) {
     var unused = optionValues(role);
     YamlNode.Text name = role.keys().text(RoleLayout.SYSTEM).orElseThrow();
     try {
@@ -294,17 +294,18 @@ record RoleReader(
   /**
    * Reads {@code entries} as a system in which {@code peers} is optional.
    *
-   * @param apiIsOptional whether the system has no driver unless it specifies one
+   * @param hasClients whether the workload uses its driver. If not, it has none unless it specifies
+   *     one
    */
-  private FileDefinedSystem read(
-      String location, Map<String, YamlNode.Entry> entries, boolean apiIsOptional)
-      throws IOException {
+  private ProgramDefinition read(
+      String location, Map<String, YamlNode.Entry> entries, boolean hasClients) throws IOException {
     Map<String, YamlNode.Entry> all = new LinkedHashMap<>(entries);
     YamlNode.Mapping mapping = new YamlNode.Mapping(location, all);
     all.putIfAbsent("peers", SystemFile.entry(mapping, PeerRouting.DIRECT.word()));
-    if (apiIsOptional && !SystemFile.declaresApi(mapping)) {
+    if (!hasClients && !SystemFile.declaresApi(mapping)) {
       all.put("api", SystemFile.entry(mapping, DriverFactory.NONE));
     }
-    return new SystemReader(file, mapping, version, arguments, loader, layout.variables()).system();
+    return new SystemReader(file, mapping, version, arguments, loader, layout.names())
+        .read(hasClients);
   }
 }

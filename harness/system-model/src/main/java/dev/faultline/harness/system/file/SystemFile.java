@@ -5,9 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.io.Resources;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
-import dev.faultline.harness.system.PeerRouting;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.driver.SystemFileRules;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.workloads.rules.RulesWorkload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,26 +67,6 @@ public final class SystemFile {
           "libraries",
           "client");
 
-  /** The keys that do not concern how nodes are started. */
-  private static final List<String> CLIENT_KEYS =
-      List.of(
-          "description",
-          "version",
-          "run",
-          "options",
-          "ports",
-          "health",
-          SetupStepDefinition.KEY,
-          "faults",
-          MaintenanceReader.KEY,
-          "api",
-          "http",
-          "jdbc",
-          SystemFileRules.OPERATIONS_KEY,
-          SystemFileRules.RULES_KEY,
-          "libraries",
-          "client");
-
   private SystemFile() {}
 
   /** Returns whether the user-supplied {@code system} is a file path rather than a system name. */
@@ -102,7 +81,7 @@ public final class SystemFile {
    * @throws IOException if the file cannot be read
    * @throws UserError if it is not a valid system file
    */
-  public static SystemUnderTest read(Path file, ClassLoader loader) throws IOException {
+  public static SystemDescription read(Path file, ClassLoader loader) throws IOException {
     return read(file, Optional.empty(), List.of(), loader);
   }
 
@@ -114,57 +93,33 @@ public final class SystemFile {
    *     option instead
    * @param loader the class loader in which to look for a driver class
    */
-  public static SystemUnderTest read(
+  public static SystemDescription read(
       Path file, Optional<String> version, List<String> arguments, ClassLoader loader)
       throws IOException {
     YamlNode.Mapping keys = YamlNode.read(file).mapping("a system", KEYS);
     Optional<RoleLayout> layout = RoleLayout.of(file, keys);
     return layout.isPresent()
         ? new RoleReader(file, keys, layout.get(), version, arguments, loader).system()
-        : new SystemReader(file, keys, version, arguments, loader, Map.of()).system();
+        : new SystemReader(file, keys, version, arguments, loader, RoleNames.NONE)
+            .read(true)
+            .describe();
   }
 
   /**
    * Reads a system file that is a resource next to this class. It must not refer to other files.
    */
-  static SystemUnderTest fromResource(String name) {
+  static SystemDescription fromResource(String name) {
     Path file = Path.of(name);
     try {
       String text = Resources.toString(Resources.getResource(SystemFile.class, name), UTF_8);
       YamlNode.Mapping keys = YamlNode.parse(file, text).mapping("a system", KEYS);
       ClassLoader loader = SystemFile.class.getClassLoader();
-      return new SystemReader(file, keys, Optional.empty(), List.of(), loader, Map.of()).system();
+      return new SystemReader(file, keys, Optional.empty(), List.of(), loader, RoleNames.NONE)
+          .read(true)
+          .describe();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /**
-   * Returns a system whose nodes are defined by another kind of file, such as a Compose file, that
-   * embeds the client-related keys of a system file.
-   *
-   * @param name the system's name
-   * @param declaration the embedded keys, such as {@code api}, {@code ports} and {@code health}. If
-   *     none specifies an API, Faultline has no client for the system
-   */
-  public static DeclaredSystem fromEmbeddedKeys(
-      Path file, String name, YamlNode.Mapping declaration, ClassLoader loader) throws IOException {
-    Map<String, YamlNode.Entry> keys =
-        new LinkedHashMap<>(declaration.mapping("'x-faultline'", CLIENT_KEYS).entries());
-    keys.put("name", entry(declaration, name));
-    keys.put("image", entry(declaration, name));
-    keys.put("peers", entry(declaration, PeerRouting.DIRECT.word()));
-    if (!declaresApi(declaration)) {
-      keys.put("api", entry(declaration, DriverFactory.NONE));
-    }
-    return new SystemReader(
-            file,
-            new YamlNode.Mapping(declaration.location(), keys),
-            Optional.empty(),
-            List.of(),
-            loader,
-            Map.of())
-        .system();
   }
 
   /** Returns whether the system file keys {@code declaration} specify an API. */

@@ -1,14 +1,19 @@
 package dev.faultline.harness.system.file;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.ContainerImage;
+import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.HealthCheck;
+import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.ProgramKind;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.driver.SystemFileRules;
+import dev.faultline.harness.system.model.NodeNetwork;
+import dev.faultline.harness.system.model.SystemInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -46,7 +51,7 @@ final class SystemReader {
    * Creates a reader for {@code file}, which was parsed into {@code keys}. The other parameters are
    * as for {@link SystemFile#read}.
    *
-   * @param roles the variables for the addresses of roles; see {@link RoleLayout#variables}
+   * @param roles what the keys may refer to in other roles
    */
   SystemReader(
       Path file,
@@ -54,11 +59,10 @@ final class SystemReader {
       Optional<String> version,
       List<String> arguments,
       ClassLoader loader,
-      Map<String, String> roles)
+      RoleNames roles)
       throws IOException {
-    constants.putAll(roles);
-    this.roleNames =
-        roles.keySet().stream().map(variable -> variable.split("\\.", 2)[0]).distinct().toList();
+    constants.putAll(roles.variables());
+    this.roleNames = roles.names();
     this.file = file;
     this.directory =
         Optional.ofNullable(file.toAbsolutePath().normalize().getParent()).orElse(Path.of("/"));
@@ -128,7 +132,12 @@ final class SystemReader {
     return configured.value();
   }
 
-  FileDefinedSystem system() {
+  /**
+   * Parses the remaining keys.
+   *
+   * @param hasClients whether the workload talks to the program, which must then define operations
+   */
+  ProgramDefinition read(boolean hasClients) {
     if ((routing == PeerRouting.ADDRESSES || routing == PeerRouting.SOCKS)
         && !ports.extraPorts().isEmpty()) {
       throw keys.error(
@@ -137,48 +146,62 @@ final class SystemReader {
     if (image.isPresent() && keys.value("files").isPresent()) {
       throw keys.error("'files' cannot be combined with 'image'; put the files into the image");
     }
-    FileDefinedSystem.LaunchTemplate launch = launchTemplate(keys);
+    TemplateLauncher.LaunchTemplate launch = launchTemplate(keys);
     rejectTlsVariables(launch);
     rejectFilesOutsideData();
     Map<String, Template> files = templates.parseMapping(keys, "files");
     if (routing == PeerRouting.SOCKS) {
       checkSocksIsUsed(launch, files);
     }
-    SystemFileRules rules = SystemFileRules.read(keys, roleNames);
+    SystemFileRules rules = SystemFileRules.read(keys, roleNames, hasClients);
     SystemDriver driver = driverFactory.read(file, keys, rules, options);
     List<Template> program =
         templates.parseCommand(TemplateParser.resolveExecutable(keys.list("program")), List.of());
-    return new FileDefinedSystem(
-        name,
-        keys.text("description").map(YamlNode.Text::value).orElse("described in " + file),
-        Optional.ofNullable(constants.get(Template.VERSION)),
-        image,
-        program,
-        launch,
-        options.keySet(),
-        files,
-        ports.extraPorts(),
-        routing,
-        ports.hasMetrics(),
-        healthCheck("health"),
-        healthCheck("peer-health"),
-        driver,
-        rules.optionalWorkload(),
-        tls(),
+    SystemInfo info =
+        new SystemInfo(
+            name,
+            keys.text("description").map(YamlNode.Text::value).orElse("described in " + file),
+            Optional.ofNullable(constants.get(Template.VERSION)),
+            Map.of(),
+            List.of());
+    Optional<MemberCommands.Templates> members = members(driver);
+    TemplateLauncher launcher =
+        new TemplateLauncher(
+            info,
+            image,
+            program,
+            launch,
+            members.map(MemberCommands.Templates::joinArguments).orElse(List.of()),
+            options.keySet(),
+            files,
+            routing,
+            simulatedAs(),
+            templates.parseCommand(
+                TemplateParser.resolveExecutable(keys.list(SystemFile.SIMULATED_INIT)), List.of()));
+    return new ProgramDefinition(
+        info,
+        launcher,
+        new NodeNetwork(
+            routing,
+            ports.extraPorts(),
+            ports.hasMetrics(),
+            ports.simulatedHosts(keys, launcher.templates().toList())),
+        new DeclaredProbes(healthCheck("health"), healthCheck("peer-health")),
         timekeeping(),
-        members(driver),
-        simulatedAs(),
-        templates.parseCommand(
-            TemplateParser.resolveExecutable(keys.list(SystemFile.SIMULATED_INIT)), List.of()),
+        driver,
+        tls(),
+        members,
+        rules.optionalWorkload(),
         VariantsReader.read(keys, options.keySet()),
-        MaintenanceReader.readAll(keys, templates, directory, driver),
-        ports.simulatedHosts(
-            keys,
-            Iterables.concat(
-                program, launch.arguments(), launch.environment().values(), files.values())),
-        FileDefinedFault.readAll(keys, templates, directory),
+        faults(driver),
         SetupStepDefinition.readAll(keys, templates, directory),
         keys.location());
+  }
+
+  private List<FaultProvider> faults(SystemDriver driver) {
+    List<Maintenance> maintenance = MaintenanceReader.readAll(keys, templates, directory, driver);
+    return ImmutableList.copyOf(
+        Iterables.concat(FileDefinedFault.readAll(keys, templates, directory), maintenance));
   }
 
   private void rejectFilesOutsideData() {
@@ -244,7 +267,7 @@ final class SystemReader {
         : configured.get().choice(List.of(Timekeeping.values()), Timekeeping::word);
   }
 
-  private Optional<FileDefinedSystem.LaunchTemplate> tls() {
+  private Optional<TemplateLauncher.LaunchTemplate> tls() {
     return keys.value("tls").isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -255,7 +278,7 @@ final class SystemReader {
    * Rejects TLS file variables outside the {@code tls} section, since a node without TLS has no
    * such files.
    */
-  private void rejectTlsVariables(FileDefinedSystem.LaunchTemplate launch) {
+  private void rejectTlsVariables(TemplateLauncher.LaunchTemplate launch) {
     Optional<String> file =
         launch.variables().filter(variable -> variable.startsWith(Template.TLS)).findFirst();
     if (file.isPresent()) {
@@ -264,8 +287,8 @@ final class SystemReader {
     }
   }
 
-  private FileDefinedSystem.LaunchTemplate launchTemplate(YamlNode.Mapping from) {
-    return new FileDefinedSystem.LaunchTemplate(
+  private TemplateLauncher.LaunchTemplate launchTemplate(YamlNode.Mapping from) {
+    return new TemplateLauncher.LaunchTemplate(
         templates.parseAll(from.list("arguments")), templates.parseMapping(from, "environment"));
   }
 
@@ -302,7 +325,7 @@ final class SystemReader {
    * address that only the proxy knows.
    */
   private void checkSocksIsUsed(
-      FileDefinedSystem.LaunchTemplate launch, Map<String, Template> files) {
+      TemplateLauncher.LaunchTemplate launch, Map<String, Template> files) {
     List<String> used = launch.variables().toList();
     if (!used.contains(TemplateParser.SOCKS)) {
       throw keys.error(

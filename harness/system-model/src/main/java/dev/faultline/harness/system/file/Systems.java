@@ -3,6 +3,9 @@ package dev.faultline.harness.system.file;
 import dev.faultline.harness.Plugins;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemAdapter;
+import dev.faultline.harness.system.model.SystemDescription;
+import dev.faultline.harness.system.model.SystemInfo;
 import dev.faultline.nemeses.NearestName;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -116,8 +119,20 @@ public final class Systems {
   }
 
   /** Returns all systems, sorted by name. */
-  public List<SystemUnderTest> all() {
-    return all;
+  public List<SystemInfo> all() {
+    return all.stream().map(SystemAdapter::infoOf).toList();
+  }
+
+  /**
+   * Instantiates the system class {@code className}, which need not be registered, for a cluster of
+   * {@code nodes}.
+   *
+   * @throws UserError if the class does not exist, or is not a system
+   */
+  public static SystemDescription ofClass(
+      String className, List<String> nodes, ClassLoader loader) {
+    return SystemAdapter.describe(
+        Plugins.instance(SystemUnderTest.class, className, "system", loader), nodes);
   }
 
   /**
@@ -126,7 +141,16 @@ public final class Systems {
    * @throws IllegalArgumentException if there is none; the message lists the available systems
    * @throws UserError if a built-in system file is invalid while that list is compiled
    */
-  public SystemUnderTest named(String name) {
+  public SystemDescription named(String name) {
+    return SystemAdapter.describe(find(name));
+  }
+
+  /** Like {@link #named(String)}, for a cluster of {@code nodes}. */
+  public SystemDescription named(String name, List<String> nodes) {
+    return SystemAdapter.describe(find(name), nodes);
+  }
+
+  private SystemUnderTest find(String name) {
     List<String> names = names();
     int colon = name.indexOf(':');
     Optional<String> canonicalName =

@@ -1,7 +1,7 @@
 /**
  * Systems defined in YAML system files, both user-written and built in. {@link
  * dev.faultline.harness.system.file.SystemFile} parses a file into a {@link
- * dev.faultline.harness.system.file.FileDefinedSystem}; {@code docs/reference/system-files.md}
+ * dev.faultline.harness.system.model.SystemDescription}; {@code docs/reference/system-files.md}
  * lists the keys. {@link dev.faultline.harness.system.file.Systems} and {@link
  * dev.faultline.harness.system.file.BuiltInSystems} look up a system by name.
  */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
@@ -43,12 +43,12 @@ class EventLoopHttpClientsTest extends HttpDriverTest {
     loop.shutdownNow();
   }
 
-  private static HttpDriver driver(SystemUnderTest system) {
-    return (HttpDriver) ((DriverBackedSystem) system).driver();
+  private static HttpDriver driver(SystemDescription system) {
+    return (HttpDriver) system.driver();
   }
 
   @Override
-  ClientFactory clients(SystemUnderTest system, Map<String, InetSocketAddress> nodes) {
+  ClientFactory clients(SystemDescription system, Map<String, InetSocketAddress> nodes) {
     return driver(system).clients(new RealSockets(), nodes, Duration.ofSeconds(20));
   }
 
@@ -60,7 +60,7 @@ class EventLoopHttpClientsTest extends HttpDriverTest {
   }
 
   @Override
-  NodeStatus status(SystemUnderTest system, Map<String, InetSocketAddress> nodes) {
+  NodeStatus status(SystemDescription system, Map<String, InetSocketAddress> nodes) {
     SystemUnderTest.StatusProbe probe = driver(system).statusProbe(new RealSockets(), nodes);
     return CompletableFuture.supplyAsync(() -> probe.status("n1", Duration.ofSeconds(20)), loop)
         .thenCompose(Function.identity())

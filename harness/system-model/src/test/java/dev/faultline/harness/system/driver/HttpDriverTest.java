@@ -12,12 +12,13 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.loop.Defects;
-import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.RawServer;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.harness.system.model.StatusReporting;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
@@ -112,7 +113,7 @@ class HttpDriverTest {
     return clients(system(file), Map.of("n1", server.getAddress()));
   }
 
-  ClientFactory clients(SystemUnderTest system, Map<String, InetSocketAddress> nodes) {
+  ClientFactory clients(SystemDescription system, Map<String, InetSocketAddress> nodes) {
     return system.clients(nodes, Duration.ofSeconds(20));
   }
 
@@ -120,7 +121,7 @@ class HttpDriverTest {
     return client.invoke(operation).toCompletableFuture().join();
   }
 
-  SystemUnderTest system(String text) throws Exception {
+  SystemDescription system(String text) throws Exception {
     return SystemFile.read(
         Files.writeString(directory.resolve("kv.yaml"), text), getClass().getClassLoader());
   }
@@ -322,8 +323,8 @@ class HttpDriverTest {
         .isEqualTo(list);
   }
 
-  NodeStatus status(SystemUnderTest system, Map<String, InetSocketAddress> nodes) {
-    try (SystemUnderTest.StatusProbe probe = system.statusProbe(nodes)) {
+  NodeStatus status(SystemDescription system, Map<String, InetSocketAddress> nodes) {
+    try (SystemUnderTest.StatusProbe probe = system.driver().statusProbe(nodes)) {
       return probe.status("n1", Duration.ofSeconds(20)).toCompletableFuture().join();
     }
   }
@@ -345,9 +346,9 @@ class HttpDriverTest {
       throws Exception {
     status = code;
     answer = body;
-    SystemUnderTest system = system(FILE + "  leads: " + leads + "\n");
+    SystemDescription system = system(FILE + "  leads: " + leads + "\n");
 
-    assertThat(system.reportsStatus()).isTrue();
+    assertThat(system.has(StatusReporting.class)).isTrue();
     assertThat(status(system, Map.of("n1", server.getAddress())))
         .isEqualTo(NodeStatus.of("n1", isLeader));
   }
@@ -590,11 +591,10 @@ class HttpDriverTest {
 
   @Test
   void clientsKeepToAPrefixIfTheFileSaysHowItIsRemoved() throws Exception {
-    SystemDriver without = ((DriverBackedSystem) system(FILE)).driver();
+    SystemDriver without = system(FILE).driver();
     assertThat(without.withKeyPrefix("run/")).isEmpty();
     String removing = FILE.replace("  failed:", "  remove: DELETE /kv/{prefix}?recurse\n  failed:");
-    Keyspace keys =
-        ((DriverBackedSystem) system(removing)).driver().withKeyPrefix("run/").orElseThrow();
+    Keyspace keys = system(removing).driver().withKeyPrefix("run/").orElseThrow();
     Map<String, InetSocketAddress> nodes = Map.of("n1", server.getAddress());
     try (ClientFactory clients = keys.clients(nodes, Duration.ofSeconds(20))) {
       invoke(clients.open("n1").toCompletableFuture().get(), new Operation.Write("x", 7));
@@ -614,7 +614,7 @@ class HttpDriverTest {
             safe.replace("/kv/{prefix}", "/kv/{prefix}/../.."),
             safe.replace("PUT /kv/{key}", "PUT /kv/config"))) {
       assertThatExceptionOfType(UserError.class)
-          .isThrownBy(() -> ((DriverBackedSystem) system(file)).driver().withKeyPrefix("run/"))
+          .isThrownBy(() -> system(file).driver().withKeyPrefix("run/"))
           .withMessageContaining("existing cluster");
     }
   }
@@ -622,8 +622,7 @@ class HttpDriverTest {
   @Test
   void aKeyThatLeavesThePrefixIsNotSent() throws Exception {
     String file = FILE.replace("  failed:", "  remove: DELETE /kv/{prefix}?recurse\n  failed:");
-    Keyspace keys =
-        ((DriverBackedSystem) system(file)).driver().withKeyPrefix("run/").orElseThrow();
+    Keyspace keys = system(file).driver().withKeyPrefix("run/").orElseThrow();
     try (ClientFactory clients =
         keys.clients(Map.of("n1", server.getAddress()), Duration.ofSeconds(20))) {
       Client client = clients.open("n1").toCompletableFuture().get();

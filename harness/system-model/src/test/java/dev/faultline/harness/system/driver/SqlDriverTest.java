@@ -7,10 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.harness.system.model.StatusReporting;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
@@ -78,7 +79,7 @@ class SqlDriverTest {
     }
   }
 
-  private SystemUnderTest system(String file) throws Exception {
+  private SystemDescription system(String file) throws Exception {
     return SystemFile.read(
         Files.writeString(directory.resolve("db.yaml"), file), getClass().getClassLoader());
   }
@@ -300,7 +301,7 @@ class SqlDriverTest {
 
   @Test
   void aTransactionThatTimesOutNeverCommits() throws Exception {
-    SystemUnderTest system = system(FILE);
+    SystemDescription system = system(FILE);
     try (ClientFactory patient = system.clients(NODES, Duration.ofSeconds(30));
         ClientFactory hasty = system.clients(NODES, Duration.ofMillis(300));
         Connection other = DriverManager.getConnection(URL)) {
@@ -348,15 +349,11 @@ class SqlDriverTest {
 
   @Test
   void clientsGetTablesOfTheirOwnIfTheFileNamesThem() throws Exception {
-    assertThat(((DriverBackedSystem) system(FILE)).driver().withKeyPrefix("run/")).isEmpty();
+    assertThat(system(FILE).driver().withKeyPrefix("run/")).isEmpty();
     try (ClientFactory clients = system(FILE).clients(NODES, Duration.ofSeconds(30))) {
       invoke(open(clients), new Operation.Write("k", 1));
     }
-    Keyspace own =
-        ((DriverBackedSystem) system(FILE + "  tables: kv\n"))
-            .driver()
-            .withKeyPrefix("run/")
-            .orElseThrow();
+    Keyspace own = system(FILE + "  tables: kv\n").driver().withKeyPrefix("run/").orElseThrow();
     try (ClientFactory clients = own.clients(NODES, Duration.ofSeconds(30))) {
       assertThat(invoke(open(clients), new Operation.Read("k"))).isEqualTo(ok(Json.NULL));
       invoke(open(clients), new Operation.Write("k", 2));
@@ -424,11 +421,11 @@ class SqlDriverTest {
 
   @Test
   void aNodeCanBeAskedWhetherItLeads() throws Exception {
-    assertThat(system(FILE).reportsStatus()).isFalse();
-    SystemUnderTest asked = system(FILE + "  leads: select count(*) = 0 from kv\n");
-    assertThat(asked.reportsStatus()).isTrue();
+    assertThat(system(FILE).has(StatusReporting.class)).isFalse();
+    SystemDescription asked = system(FILE + "  leads: select count(*) = 0 from kv\n");
+    assertThat(asked.has(StatusReporting.class)).isTrue();
     try (ClientFactory clients = asked.clients(NODES, Duration.ofSeconds(30));
-        SystemUnderTest.StatusProbe probe = asked.statusProbe(NODES)) {
+        SystemUnderTest.StatusProbe probe = asked.driver().statusProbe(NODES)) {
       Client client = open(clients);
       invoke(client, new Operation.Read("k")); // Makes the table.
       assertThat(probe.status("n1", Duration.ofSeconds(30)).toCompletableFuture().join())

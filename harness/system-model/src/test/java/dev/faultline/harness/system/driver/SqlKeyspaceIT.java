@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.Loopback;
-import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
@@ -130,7 +129,7 @@ class SqlKeyspaceIT {
 
   private SqlDriver driver(String url) throws IOException {
     Path file = Files.writeString(directory.resolve("db.yaml"), FILE.replace("URL", url));
-    return (SqlDriver) ((DriverBackedSystem) SystemFile.read(file, jdbc)).driver();
+    return (SqlDriver) SystemFile.read(file, jdbc).driver();
   }
 
   /** Runs as the administrator, who gets a schema, and as a user who may not create one. */

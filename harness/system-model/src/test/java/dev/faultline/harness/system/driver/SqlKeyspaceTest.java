@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.workloads.client.Client;
@@ -81,7 +80,7 @@ class SqlKeyspaceTest {
 
   private Keyspace keyspace(String text) throws Exception {
     Path file = Files.writeString(directory.resolve("db.yaml"), text);
-    var system = (DriverBackedSystem) SystemFile.read(file, getClass().getClassLoader());
+    var system = SystemFile.read(file, getClass().getClassLoader());
     return system.driver().withKeyPrefix("run/").orElseThrow();
   }
 

@@ -9,8 +9,8 @@ import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
@@ -59,7 +59,7 @@ class SystemFileRulesTest {
 
   @Test
   void aDatabaseCarriesThemOut() throws Exception {
-    SystemUnderTest bank = read(BANK);
+    SystemDescription bank = read(BANK);
     var nodes = Map.of("n1", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
     try (ClientFactory clients = bank.clients(nodes, Duration.ofSeconds(20))) {
       assertThat(clients.supports()).containsExactlyInAnyOrder(Change.class, RuleQuery.class);
@@ -228,7 +228,7 @@ class SystemFileRulesTest {
         """);
   }
 
-  private SystemUnderTest read(String text) throws Exception {
+  private SystemDescription read(String text) throws Exception {
     Path file = Files.writeString(directory.resolve("bank.yaml"), text);
     return SystemFile.read(file, getClass().getClassLoader());
   }

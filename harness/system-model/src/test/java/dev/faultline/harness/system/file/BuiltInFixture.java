@@ -3,7 +3,7 @@ package dev.faultline.harness.system.file;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
@@ -20,7 +20,7 @@ final class BuiltInFixture {
   private BuiltInFixture() {}
 
   /** Reads a built-in system. Skips the test if its libraries cannot be downloaded. */
-  static SystemUnderTest read(String name) {
+  static SystemDescription read(String name) {
     try {
       return SystemFile.read(
           Path.of("../systems", name, name + ".yaml"), BuiltInFixture.class.getClassLoader());
@@ -32,7 +32,7 @@ final class BuiltInFixture {
     }
   }
 
-  static Outcome perform(SystemUnderTest system, InetSocketAddress node, Operation operation) {
+  static Outcome perform(SystemDescription system, InetSocketAddress node, Operation operation) {
     try (ClientFactory clients = system.clients(Map.of("n1", node), Duration.ofSeconds(30))) {
       return clients
           .open("n1")

@@ -8,7 +8,7 @@ import dev.faultline.checkers.history.OperationError;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.system.Nodes;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The built-in system {@code consul}, against a server that imitates Consul's responses. */
 class ConsulSystemTest {
 
-  private final SystemUnderTest consul = BuiltInFixture.read("consul");
+  private final SystemDescription consul = BuiltInFixture.read("consul");
   private final List<String> requests = new CopyOnWriteArrayList<>();
 
   @Test

@@ -93,7 +93,8 @@ class EtcdSystemTest {
     assertThat(etcd.ofVersion("3.5.16").refusal(options)).isEmpty();
     assertThat(etcd.ofVersion("3.4.23").refusal(options).orElseThrow())
         .startsWith(program + " is etcd 3.5.16, not 3.4.23");
-    assertThat(Systems.ofClassPath().named("etcd:3.4.23").refusal(options)).isPresent();
+    assertThat(Systems.ofClassPath().named("etcd:3.4.23").clientRole().launcher().refusal(options))
+        .isPresent();
   }
 
   @Test

@@ -10,8 +10,8 @@ import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance.RejectedException;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.Variants;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +43,7 @@ class MaintenanceReaderTest {
     servers.forEach(server -> server.stop(0));
   }
 
-  private SystemUnderTest read(String keys) throws IOException {
+  private SystemDescription read(String keys) throws IOException {
     Path file = directory.resolve("store.yaml");
     Files.writeString(
         file,

@@ -4,8 +4,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
@@ -45,13 +45,13 @@ class MongoDriverIT {
               new Operation.Transaction(
                   List.of(new MicroOperation.Read("k"), new MicroOperation.Read("new")), false));
 
-  private static DriverBackedSystem mongodb;
+  private static SystemDescription mongodb;
 
   private final List<String> commands = new CopyOnWriteArrayList<>();
 
   @BeforeAll
   static void compileDriver() {
-    mongodb = (DriverBackedSystem) BuiltInFixture.read("mongodb");
+    mongodb = BuiltInFixture.read("mongodb");
   }
 
   @ParameterizedTest

@@ -12,12 +12,11 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.Platform;
-import dev.faultline.harness.system.DriverBackedSystem;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.driver.HttpDriver;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.FaultSpec;
@@ -60,7 +59,7 @@ class MultiRoleSystemTest {
 
   @TempDir Path directory;
 
-  private SystemUnderTest read(String text, String... arguments) throws IOException {
+  private SystemDescription read(String text, String... arguments) throws IOException {
     Files.writeString(
         directory.resolve("db.yaml"),
         """
@@ -77,9 +76,9 @@ class MultiRoleSystemTest {
   }
 
   /** Returns the arguments of {@code node} if the client ports are 1, 2, 3 and so on. */
-  private static List<String> arguments(SystemUnderTest system, String node, String... ofUser)
+  private static List<String> arguments(SystemDescription system, String node, String... ofUser)
       throws EnvironmentException {
-    List<String> nodes = system.roles(List.of()).nodes();
+    List<String> nodes = system.layout().nodes();
     Map<String, InetSocketAddress> all =
         Maps.toMap(nodes, name -> Loopback.at(nodes.indexOf(name) + 1));
     InetSocketAddress own = Objects.requireNonNull(all.get(node));
@@ -102,7 +101,7 @@ class MultiRoleSystemTest {
 
   @Test
   void aClockFaultNeedsOnlyItsTargetToDeclareAClock() throws IOException {
-    SystemUnderTest shop =
+    SystemDescription shop =
         read(
             SHOP.replace("count: 2", "count: 2\n    clock: libc")
                 .replace("after: db,", "after: db, clock: served,"));
@@ -128,16 +127,16 @@ class MultiRoleSystemTest {
     assertThat(faults).allMatch(name -> simulated.includes(FaultSpec.parse(name)));
   }
 
-  private static SupportedFaults supported(SystemUnderTest system, ClusterKind kind) {
+  private static SupportedFaults supported(SystemDescription system, ClusterKind kind) {
     return new SupportedFaults(
-        ClusterLayout.rolesOf(system, List.of(), kind, LinkBackend.DIRECT),
+        ClusterLayout.rolesOf(system, system.layout().nodes(), kind, LinkBackend.DIRECT),
         EnumSet.allOf(Capability.class),
         List.of());
   }
 
   @Test
   void eachRoleSeesItsOwnPeersAndTheAddressesOfOthers() throws Exception {
-    SystemUnderTest shop = read(SHOP);
+    SystemDescription shop = read(SHOP);
     assertThat(arguments(shop, "db2")).containsExactly("db1,db2", "no", "--for=4");
     assertThat(arguments(shop, "worker1")).containsExactly("1=db1@1,2=db2@2", "fast");
     assertThat(arguments(shop, "app2")).containsExactly("2/2", "5", "127.0.0.1:1,127.0.0.1:2", "1");
@@ -146,7 +145,7 @@ class MultiRoleSystemTest {
   @Test
   void theUsersArgumentsSetOptionsOfAnyRoleOrGoToTheClientRole() throws Exception {
     String[] ofUser = {"sync=always", "mode=slow", "fixed"};
-    SystemUnderTest shop = read(SHOP, ofUser);
+    SystemDescription shop = read(SHOP, ofUser);
     assertThat(arguments(shop, "db1", ofUser)).containsExactly("db1,db2", "always", "--for=4");
     assertThat(arguments(shop, "worker1", ofUser)).endsWith("slow");
     assertThat(arguments(shop, "app1", ofUser)).hasSize(5).endsWith("fixed");
@@ -154,7 +153,7 @@ class MultiRoleSystemTest {
 
   @Test
   void rolesUseThoseWhoseAddressesTheyGet() throws Exception {
-    Roles roles = read(SHOP).roles(List.of());
+    Roles roles = read(SHOP).layout();
     assertThat(roles.clientNodes()).containsExactly("app1", "app2");
     assertThat(roles.all())
         .map(role -> role.name() + role.uses())
@@ -163,8 +162,9 @@ class MultiRoleSystemTest {
 
   @Test
   void aRoleWithoutAClientPortIsAlwaysHealthy() throws Exception {
-    assertThat(((DeclaredSystem) read(SHOP).systemOf("worker1")).health().isNone()).isTrue();
-    assertThat(((DeclaredSystem) read(SHOP).systemOf("db1")).health().isNone()).isFalse();
+    assertThat(read(SHOP).roleOf("worker1").probes().declaredCheck().orElseThrow().isNone())
+        .isTrue();
+    assertThat(read(SHOP).roleOf("db1").probes().declaredCheck().orElseThrow().isNone()).isFalse();
   }
 
   @Test
@@ -176,7 +176,7 @@ class MultiRoleSystemTest {
 
   @Test
   void topLevelSetupComesAfterAllRoles() throws Exception {
-    assertThat(read(SHOP).startStages(List.of()))
+    assertThat(read(SHOP).startPlan().stages(List.of()))
         .map(stage ->
             stage.role() + stage.after() + stage.setup().stream().map(SetupStep::nodes).toList())
         .containsExactly(
@@ -187,7 +187,7 @@ class MultiRoleSystemTest {
   void customOperationsAreHttpRequestsByDefault() throws Exception {
     String operations =
         "operations: {buy: {do: POST /buy}}\nrules: {paid: {ask: GET /due, always: 0}}";
-    DriverBackedSystem shop = (DriverBackedSystem) read(SHOP.replaceFirst("http: .*", operations));
+    SystemDescription shop = read(SHOP.replaceFirst("http: .*", operations));
     assertThat(shop.driver()).isInstanceOf(HttpDriver.class);
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,8 +19,8 @@ class PatroniSystemIT {
 
   @Test
   void aNodeIsConfiguredWithAllOfEtcdAndStrictSynchronousMode() throws IOException {
-    SystemUnderTest patroni = BuiltInFixture.read("patroni");
-    List<String> nodes = patroni.roles(List.of()).nodes();
+    SystemDescription patroni = BuiltInFixture.read("patroni");
+    List<String> nodes = patroni.layout().nodes();
     String text =
         patroni
             .files(

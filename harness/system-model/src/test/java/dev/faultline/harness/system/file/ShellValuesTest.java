@@ -10,9 +10,10 @@ import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.Nodes;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.machine.LocalCommand;
 import dev.faultline.harness.system.machine.Program;
+import dev.faultline.harness.system.model.MembershipChanges;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ class ShellValuesTest {
     return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
   }
 
-  private SystemUnderTest system(String keys, String value) throws IOException {
+  private SystemDescription system(String keys, String value) throws IOException {
     Path file =
         Files.writeString(
             here.resolve("db.yaml"), "name: db\npeers: direct\noptions: {v: none}\n" + keys + "\n");
@@ -129,7 +130,7 @@ class ShellValuesTest {
   void aValueStaysDataInANodeThatBashStarts(String script) throws Exception {
     assumeTrue(new Program("bash", "").onPath().isPresent());
     for (String value : VALUES) {
-      SystemUnderTest system = system("program: [bash, -c, " + yaml(script) + "]", value);
+      SystemDescription system = system("program: [bash, -c, " + yaml(script) + "]", value);
       assertThat(run(system.process(NODE, SystemOptions.STANDARD).words()))
           .isEqualTo("<" + value + ">");
     }
@@ -151,7 +152,7 @@ class ShellValuesTest {
 
   @Test
   void aContainerWhoseEntryPointIsAShell() throws Exception {
-    SystemUnderTest system =
+    SystemDescription system =
         system("image: db\nentry-point: [sh, -c]\narguments: ['printf %s {v}']", VALUES.getFirst());
     List<String> command = new ArrayList<>(List.of("sh", "-c"));
     command.addAll(system.container(NODE, SystemOptions.STANDARD).words());
@@ -196,7 +197,9 @@ class ShellValuesTest {
           remove: [sh, -c, 'cd {here} && printf "%s|" {v} {through} >out']
         """;
     system(keys, VALUES.get(1))
-        .membership(Map.of("n1", Nodes.at(4000)), Map.of("n2", NODE))
+        .ability(MembershipChanges.class)
+        .orElseThrow()
+        .connect(Map.of("n1", Nodes.at(4000)), Map.of("n2", NODE))
         .remove("n1", "n2")
         .toCompletableFuture()
         .join();
@@ -205,21 +208,23 @@ class ShellValuesTest {
 
   @Test
   void membershipCommandsAreCheckedBeforeTheRun() throws Exception {
-    SystemUnderTest system =
+    SystemDescription system =
         system(
             "program: sh\nmembers: {list: ['true'], listed: '{node}', remove: [sh, -c, 'echo ls {data} | sh']}",
             "");
-    FaultCommandValidator.validateMembers(system, "/runs/n1", false);
-    assertThatThrownBy(() -> FaultCommandValidator.validateMembers(system, "/my runs/n1", false))
+    system.ability(MembershipChanges.class).orElseThrow().validate("/runs/n1", false);
+    assertThatThrownBy(() ->
+            system.ability(MembershipChanges.class).orElseThrow().validate("/my runs/n1", false))
         .hasMessageContaining("piped into a shell");
-    assertThatThrownBy(() -> FaultCommandValidator.validateMembers(system, "/var/lib/db", true))
+    assertThatThrownBy(() ->
+            system.ability(MembershipChanges.class).orElseThrow().validate("/var/lib/db", true))
         .hasMessageContaining("inside the container");
   }
 
   @Test
   void theCommandThatEndsAFaultAfterACrash() throws Exception {
     for (String end : List.of("'touch {here}/ended'", "[touch, ended]")) {
-      SystemUnderTest system =
+      SystemDescription system =
           system("program: sh\nfaults: {f: {begin: 'true', end: " + end + "}}", "");
       new LocalCommand(system.faults().getFirst().endAfterCrash(RUNNING), here.resolve("..")).run();
       assertThat(Files.deleteIfExists(here.resolve("ended"))).isTrue();

@@ -13,8 +13,10 @@ import dev.faultline.harness.system.Nodes;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.TlsFiles;
+import dev.faultline.harness.system.model.MembershipChanges;
+import dev.faultline.harness.system.model.StatusReporting;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.workloads.client.ClientFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -40,7 +42,7 @@ class SystemFileTest {
 
   @Test
   void readsEveryKey() throws Exception {
-    SystemUnderTest system =
+    SystemDescription system =
         read(
             """
             name: mydb
@@ -64,10 +66,10 @@ class SystemFileTest {
             api: etcd-v3
             """);
     assertThat(system.name()).isEqualTo("mydb");
-    assertThat(system.description()).isEqualTo("a database");
-    assertThat(system.peerRouting()).isEqualTo(PeerRouting.SOCKS);
-    assertThat(system.servesMetrics()).isTrue();
-    assertThat(system.reportsStatus()).isTrue();
+    assertThat(system.info().description()).isEqualTo("a database");
+    assertThat(system.clientRole().network().peerRouting()).isEqualTo(PeerRouting.SOCKS);
+    assertThat(system.clientRole().network().servesMetrics()).isTrue();
+    assertThat(system.has(StatusReporting.class)).isTrue();
     ContainerImage image = system.image(SystemOptions.STANDARD).orElseThrow();
     assertThat(image.reference()).isEqualTo("example.org/mydb:1.4");
     assertThat(image.recipe()).isEmpty();
@@ -114,7 +116,7 @@ class SystemFileTest {
             Optional.empty(),
             Optional.empty(),
             List.of("level=low", "--more"));
-    SystemUnderTest system =
+    SystemDescription system =
         SystemFile.read(
             file, Optional.empty(), given.arguments(), SystemFileTest.class.getClassLoader());
     assertThat(system.container(Nodes.second(Optional.empty()), given).words())
@@ -125,7 +127,7 @@ class SystemFileTest {
 
   @Test
   void javaDialsThroughItsProxyUnasked() throws Exception {
-    SystemUnderTest system = read(LEAST.replace("addresses", "java") + "ports: {quorum: 2888}\n");
+    SystemDescription system = read(LEAST.replace("addresses", "java") + "ports: {quorum: 2888}\n");
     assertThat(
             system
                 .process(Nodes.second(Optional.of(Nodes.at(6000))), SystemOptions.STANDARD)
@@ -137,7 +139,8 @@ class SystemFileTest {
 
   @Test
   void javaNodesGetAHostsFileForTheirPeers() throws Exception {
-    SystemUnderTest system = read(LEAST.replace("addresses", "names") + "ports: {quorum: 2888}\n");
+    SystemDescription system =
+        read(LEAST.replace("addresses", "names") + "ports: {quorum: 2888}\n");
     NodeAddresses node = Nodes.secondByNames();
     assertThat(system.process(node, SystemOptions.STANDARD).environment())
         .as("quoted, for a directory may have blanks in its name")
@@ -154,14 +157,14 @@ class SystemFileTest {
 
   @Test
   void anOptionMayBeEmpty() throws Exception {
-    SystemUnderTest system = read(LEAST + "options: {more: ''}\narguments: ['a{more}b']\n");
+    SystemDescription system = read(LEAST + "options: {more: ''}\narguments: ['a{more}b']\n");
     assertThat(system.process(Nodes.second(Optional.empty()), SystemOptions.STANDARD).words())
         .endsWith("ab");
   }
 
   @Test
   void aFileCanConfigureTheListenAddressBehindAProxy() throws Exception {
-    SystemUnderTest system =
+    SystemDescription system =
         read(
             """
             name: db
@@ -170,12 +173,12 @@ class SystemFileTest {
             environment: {ALL_PROXY: "{socks:socks5://ADDRESS}"}
             files: {db.cfg: "listen={peer}"}
             """);
-    assertThat(system.peerRouting()).isEqualTo(PeerRouting.SOCKS);
+    assertThat(system.clientRole().network().peerRouting()).isEqualTo(PeerRouting.SOCKS);
   }
 
   @Test
   void aNodeFindsItsFilesAndFurtherPorts() throws Exception {
-    SystemUnderTest system =
+    SystemDescription system =
         read(
             """
             name: db
@@ -191,7 +194,8 @@ class SystemFileTest {
                 port={client.port}
                 {cluster:server.INDEX=HOST:PORT:ELECTION}
             """);
-    assertThat(system.morePorts()).containsExactly(Map.entry("election", 3888));
+    assertThat(system.clientRole().network().extraPorts())
+        .containsExactly(Map.entry("election", 3888));
     NodeAddresses node =
         Nodes.second(Optional.empty())
             .withMorePorts(Map.of("election", Map.of("n1", 7001, "n2", 7002, "n3", 7003)));
@@ -212,7 +216,7 @@ class SystemFileTest {
 
   @Test
   void tlsAddsArgumentsAndEnvironment() throws Exception {
-    SystemUnderTest plain =
+    SystemDescription plain =
         read(
             LEAST
                 + """
@@ -246,19 +250,19 @@ class SystemFileTest {
 
   @Test
   void omittedKeysHaveDefaults() throws Exception {
-    SystemUnderTest system = read(LEAST + "image: db\n");
+    SystemDescription system = read(LEAST + "image: db\n");
     ContainerImage image = system.image(SystemOptions.STANDARD).orElseThrow();
     assertThat(image.clientPort()).isEqualTo(2379);
     assertThat(image.peerPort()).isEqualTo(2380);
     assertThat(image.dataDirectory()).isEqualTo("/data");
     assertThat(image.entryPoint()).isEmpty();
-    assertThat(system.servesMetrics()).isFalse();
-    assertThat(system.description()).contains("system.yaml");
+    assertThat(system.clientRole().network().servesMetrics()).isFalse();
+    assertThat(system.info().description()).contains("system.yaml");
   }
 
   @Test
   void theCommandLineNamesAnotherImage() throws Exception {
-    SystemUnderTest system = read(LEAST + "image: db:1\nports: {client: 7000}\n");
+    SystemDescription system = read(LEAST + "image: db:1\nports: {client: 7000}\n");
     ContainerImage image = system.image(named(Optional.empty(), Optional.of("db:2"))).orElseThrow();
     assertThat(image.reference()).isEqualTo("db:2");
     assertThat(image.clientPort()).isEqualTo(7000);
@@ -267,7 +271,7 @@ class SystemFileTest {
   @Test
   void membersAreChangedByCommands() throws Exception {
     Path list = Files.writeString(directory.resolve("members"), "id=1\nid=2\nid=3\n");
-    SystemUnderTest system =
+    SystemDescription system =
         read(
             LEAST
                 + """
@@ -285,9 +289,12 @@ class SystemFileTest {
             system.container(second.joining(List.of("n2", "n3")), SystemOptions.STANDARD).words())
         .containsExactly("2,3", "--joins");
 
-    assertThat(system.changesMembers()).isTrue();
+    assertThat(system.abilityOfAnyRole(MembershipChanges.class).isPresent()).isTrue();
     try (Membership members =
-        system.membership(Map.of("n2", Nodes.at(6001)), Map.of("n2", second))) {
+        system
+            .ability(MembershipChanges.class)
+            .orElseThrow()
+            .connect(Map.of("n2", Nodes.at(6001)), Map.of("n2", second))) {
       assertThat(members.members("n2")).succeedsWithin(SOON).isEqualTo(Map.of("n2", true));
       assertThat(members.remove("n2", "n2")).succeedsWithin(SOON);
       assertThat(list).hasContent("id=1\nid=3");
@@ -309,14 +316,14 @@ class SystemFileTest {
   void aProgramWithASlashIsSeenFromTheFile() throws Exception {
     Path program = Files.writeString(directory.resolve("mydb"), "#!/bin/sh\n");
     assertThat(program.toFile().setExecutable(true)).isTrue();
-    SystemUnderTest system = read("name: db\nprogram: ./mydb\npeers: addresses\n");
+    SystemDescription system = read("name: db\nprogram: ./mydb\npeers: addresses\n");
     Path started = Path.of(launched(system).words().getFirst());
     assertThat(started).isAbsolute().hasSameBinaryContentAs(program);
   }
 
   @Test
   void theWordsOfAProgramHaveVariablesToo() throws Exception {
-    SystemUnderTest system =
+    SystemDescription system =
         read(
             """
             name: db
@@ -333,9 +340,9 @@ class SystemFileTest {
 
   @Test
   void aSystemCanLeaveItsClientsToATest() throws Exception {
-    SystemUnderTest system = read(LEAST + "api: none\n");
-    assertThat(system.reportsStatus()).isFalse();
-    assertThat(system.adviceOnStart()).isEmpty();
+    SystemDescription system = read(LEAST + "api: none\n");
+    assertThat(system.has(StatusReporting.class)).isFalse();
+    assertThat(system.driver().adviceOnStart()).isEmpty();
     assertThatThrownBy(() -> system.clients(Map.of(), Duration.ofSeconds(1)))
         .isInstanceOf(UnsupportedOperationException.class)
         .hasMessageContaining("'api: none' in " + directory);
@@ -343,18 +350,18 @@ class SystemFileTest {
 
   @Test
   void theApiDefaultsToEtcdWithAHint() throws Exception {
-    assertThat(read(LEAST).adviceOnStart()).contains("'api: none'");
-    assertThat(read(LEAST + "api: etcd-v3\n").adviceOnStart()).isEmpty();
+    assertThat(read(LEAST).driver().adviceOnStart()).contains("'api: none'");
+    assertThat(read(LEAST + "api: etcd-v3\n").driver().adviceOnStart()).isEmpty();
   }
 
   @Test
   void aProgramThatIsNotThereIsNamed() throws Exception {
-    SystemUnderTest system = read("name: db\nprogram: ./no-such\npeers: addresses\n");
+    SystemDescription system = read("name: db\nprogram: ./no-such\npeers: addresses\n");
     assertThatThrownBy(() -> launched(system))
         .isInstanceOf(EnvironmentException.class)
         .hasMessageContaining("program not found or not executable: " + directory)
         .hasMessageContaining("--program");
-    SystemUnderTest imageOnly = read("name: db\nimage: db\npeers: addresses\n");
+    SystemDescription imageOnly = read("name: db\nimage: db\npeers: addresses\n");
     assertThatThrownBy(() -> launched(imageOnly))
         .isInstanceOf(EnvironmentException.class)
         .hasMessageContaining("has no 'program'");
@@ -422,10 +429,10 @@ class SystemFileTest {
 
   @Test
   void aClientClassIsCreatedOnceAndReportsNoStatusByDefault() throws Exception {
-    SystemUnderTest system =
+    SystemDescription system =
         read(LEAST + "client: dev.faultline.harness.system.file.SystemFileTest$Silent\n");
-    assertThat(system.reportsStatus()).isFalse();
-    assertThatThrownBy(() -> system.statusProbe(Map.of()))
+    assertThat(system.has(StatusReporting.class)).isFalse();
+    assertThatThrownBy(() -> system.driver().statusProbe(Map.of()))
         .isInstanceOf(UnsupportedOperationException.class);
     assertThatThrownBy(() -> system.clients(Map.of(), Duration.ofSeconds(1)))
         .hasMessage("asked the driver");
@@ -434,17 +441,17 @@ class SystemFileTest {
   @Test
   void aClientClassCanTakeItsOptionsWhenItIsMade() throws Exception {
     String client = "client: dev.faultline.harness.system.file.SystemFileTest$Chosen\n";
-    SystemUnderTest system = read(LEAST + "options: {level: high}\n" + client);
+    SystemDescription system = read(LEAST + "options: {level: high}\n" + client);
     assertThatThrownBy(() -> system.clients(Map.of(), Duration.ofSeconds(1)))
         .hasMessage("asked with {level=high}");
   }
 
-  private SystemUnderTest read(String text) throws IOException {
+  private SystemDescription read(String text) throws IOException {
     Path file = Files.writeString(directory.resolve("system.yaml"), text);
     return SystemFile.read(file, getClass().getClassLoader());
   }
 
-  private static Launch launched(SystemUnderTest system) throws EnvironmentException {
+  private static Launch launched(SystemDescription system) throws EnvironmentException {
     return system.process(Nodes.second(Optional.empty()), SystemOptions.STANDARD);
   }
 

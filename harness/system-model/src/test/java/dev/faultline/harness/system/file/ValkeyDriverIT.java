@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import java.io.EOFException;
@@ -28,7 +28,7 @@ class ValkeyDriverIT {
   private static final Map<String, String> USUAL_REPLIES =
       Map.of("EXISTS", ":0", "GETEX", "$-1", "MGET", "*1\r\n$1\r\n7", "MSET", "+QUEUED");
 
-  private static SystemUnderTest valkey;
+  private static SystemDescription valkey;
 
   private final List<String> commands = new CopyOnWriteArrayList<>();
 

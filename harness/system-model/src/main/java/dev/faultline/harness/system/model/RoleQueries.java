@@ -1,5 +1,7 @@
-package dev.faultline.harness.system;
+package dev.faultline.harness.system.model;
 
+import com.google.common.collect.ImmutableMap;
+import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +24,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param targets where the queries go, by the role or node that the rules name
  */
-public record RoleQueries(Map<String, Target> targets) {
+public record RoleQueries(Map<String, Target> targets) implements Ability {
 
-  /** For a system whose rules name no role. */
-  public static final RoleQueries NONE = new RoleQueries(Map.of());
+  public RoleQueries {
+    targets = ImmutableMap.copyOf(targets);
+  }
 
   /** Nodes that are asked in turn, and the driver that knows their queries. */
   public record Target(List<String> nodes, SystemDriver driver) {}
+
+  /** Returns a copy whose drivers use TLS; empty if one of them cannot. */
+  public Optional<RoleQueries> withTls(SSLContext context) {
+    Map<String, Target> secured = new LinkedHashMap<>();
+    targets.forEach((name, target) ->
+        target
+            .driver()
+            .withTls(context)
+            .ifPresent(driver -> secured.put(name, new Target(target.nodes(), driver))));
+    return secured.size() == targets.size()
+        ? Optional.of(new RoleQueries(secured))
+        : Optional.empty();
+  }
 
   /**
    * Returns {@code workload} with clients that send these queries to their roles.
@@ -35,7 +52,7 @@ public record RoleQueries(Map<String, Target> targets) {
    * @param endpoints the endpoints of all nodes
    * @param open creates the clients of a driver for some of the endpoints
    */
-  public <E> ClientFactory addTo(
+  <E> ClientFactory addTo(
       ClientFactory workload,
       Map<String, E> endpoints,
       BiFunction<SystemDriver, Map<String, E>, ClientFactory> open) {

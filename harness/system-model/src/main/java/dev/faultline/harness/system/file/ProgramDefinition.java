@@ -1,0 +1,111 @@
+package dev.faultline.harness.system.file;
+
+import dev.faultline.harness.system.FaultProvider;
+import dev.faultline.harness.system.SetupStep;
+import dev.faultline.harness.system.StartStage;
+import dev.faultline.harness.system.SystemDriver;
+import dev.faultline.harness.system.Timekeeping;
+import dev.faultline.harness.system.Variants;
+import dev.faultline.harness.system.model.Abilities;
+import dev.faultline.harness.system.model.FaultSource;
+import dev.faultline.harness.system.model.MembershipChanges;
+import dev.faultline.harness.system.model.NodeNetwork;
+import dev.faultline.harness.system.model.RoleDescription;
+import dev.faultline.harness.system.model.StatusReporting;
+import dev.faultline.harness.system.model.SystemDescription;
+import dev.faultline.harness.system.model.SystemInfo;
+import dev.faultline.harness.system.model.TlsSupport;
+import dev.faultline.harness.system.model.Upgradable;
+import dev.faultline.workloads.Workload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The parsed keys that define one program: a {@linkplain SystemFile system file} without roles, or
+ * one role of a file.
+ *
+ * @param tls the additional arguments and environment for TLS; empty if TLS is not supported
+ * @param members the commands for membership changes; empty if they are not supported
+ * @param rules the workload of the custom operations and rules
+ * @param declaredFaults the custom faults and maintenance operations, without those of the driver
+ * @param location the position of the keys
+ */
+record ProgramDefinition(
+    SystemInfo info,
+    TemplateLauncher launcher,
+    NodeNetwork network,
+    DeclaredProbes probes,
+    Timekeeping timekeeping,
+    SystemDriver driver,
+    Optional<TemplateLauncher.LaunchTemplate> tls,
+    Optional<MemberCommands.Templates> members,
+    Optional<Workload> rules,
+    Variants huntVariants,
+    List<FaultProvider> declaredFaults,
+    List<SetupStepDefinition> setup,
+    String location) {
+
+  /** Returns the system whose only role runs this program. */
+  SystemDescription describe() {
+    Abilities abilities =
+        Abilities.of(Upgradable.TO_ANY_VERSION)
+            .with(StatusReporting.of(driver))
+            .with(members.map(this::membership));
+    RoleDescription role =
+        new RoleDescription(launcher, network, probes, timekeeping, driver, abilities);
+    TlsSupport tlsSupport = context -> withTls(context).map(ProgramDefinition::describe);
+    FaultSource faults = this::faults;
+    return new SystemDescription(
+        info,
+        SystemDescription.ONE_ROLE,
+        Map.of("", role),
+        this::startStages,
+        rules,
+        huntVariants,
+        Abilities.of(tlsSupport, faults));
+  }
+
+  /** Uses the file's membership commands, or the driver's implementation if the file has none. */
+  private MembershipChanges membership(MemberCommands.Templates commands) {
+    return commands.list().isEmpty() ? new MembershipChanges.ThroughDriver(driver) : commands;
+  }
+
+  List<FaultProvider> faults() {
+    List<FaultProvider> all = new ArrayList<>(declaredFaults);
+    all.addAll(driver.faults());
+    return all;
+  }
+
+  private List<StartStage> startStages(List<String> nodes) {
+    List<SetupStep> steps = setup.stream().map(step -> step.bind(nodes, driver)).toList();
+    return steps.isEmpty()
+        ? List.of()
+        : List.of(new StartStage("", location, nodes, List.of(), steps));
+  }
+
+  Optional<ProgramDefinition> withTls(SSLContext context) {
+    if (tls.isEmpty()) {
+      return Optional.empty();
+    }
+    return driver
+        .withTls(context)
+        .map(secured ->
+            new ProgramDefinition(
+                info,
+                launcher.plus(tls.get()),
+                network,
+                probes.withTls(context),
+                timekeeping,
+                secured,
+                tls,
+                members,
+                rules,
+                huntVariants,
+                declaredFaults,
+                setup,
+                location));
+  }
+}
