@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.collect.Maps;
+import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.hunt.ExercisedCounts;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntMetrics;
@@ -59,7 +60,7 @@ record HuntSummary(
       List<String> ids,
       String summary,
       long runs,
-      @JsonProperty("again") List<String> reproduceCommands,
+      @JsonProperty(HuntMembers.REPRODUCE_COMMANDS) List<String> reproduceCommands,
       @Nullable String directory,
       @Nullable String report) {}
 
@@ -79,7 +80,7 @@ record HuntSummary(
       long invalidRuns,
       long unknownRuns,
       long operations,
-      @JsonProperty("huntedMillis") long elapsedMillis,
+      @JsonProperty(HuntMembers.ELAPSED_MILLIS) long elapsedMillis,
       long simulatedMillis,
       ExercisedCounts exercised,
       SeriesEvidence evidence,

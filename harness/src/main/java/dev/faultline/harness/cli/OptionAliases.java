@@ -1,26 +1,14 @@
 package dev.faultline.harness.cli;
 
-import com.google.common.collect.ImmutableMap;
+import dev.faultline.harness.compat.FormerOptions;
 import dev.faultline.harness.scenario.ScenarioKey;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The former names of renamed options. They still work, but help does not show them. */
+/** Makes the former names of renamed options work, without showing them in the help. */
 final class OptionAliases {
-
-  /** Options that are not scenario keys, with their aliases. */
-  private static final Map<String, String> ALIASES =
-      ImmutableMap.of("--time-limit", "--for", "--baseline", "--beside");
-
-  /** Aliases that only one command has, by the names of the command and the option. */
-  private static final Map<String, String> COMMAND_ALIASES =
-      ImmutableMap.of(
-          "campaign --runs", "--seeds",
-          "campaign --threads", "--at-once",
-          "check --check-time", "--timeout");
 
   private OptionAliases() {}
 
@@ -37,14 +25,14 @@ final class OptionAliases {
   static Optional<String> of(CommandSpec command, OptionSpec option) {
     if (!(option.userObject() instanceof ScenarioKey<?> key)) {
       String name = option.longestName();
-      return Optional.ofNullable(COMMAND_ALIASES.get(command.name() + " " + name))
-          .or(() -> Optional.ofNullable(ALIASES.get(name)));
+      return Optional.ofNullable(FormerOptions.COMMAND_ALIASES.get(command.name() + " " + name))
+          .or(() -> Optional.ofNullable(FormerOptions.ALIASES.get(name)));
     }
     // Where a command has both --time-limit and --fault-duration, --for means the time limit.
     return Optional.of("--" + key.storedName())
         .filter(alias -> !alias.equals(option.longestName()))
         .filter(alias ->
             command.options().stream()
-                .noneMatch(other -> alias.equals(ALIASES.get(other.longestName()))));
+                .noneMatch(other -> alias.equals(FormerOptions.ALIASES.get(other.longestName()))));
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.assertions.AssertionsChecker.BestGuidance;
 import dev.faultline.checkers.assertions.GuidanceValue;
 import dev.faultline.harness.Seed;
+import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
@@ -88,9 +89,9 @@ public final class Corpus {
   Corpus(
       @JsonProperty(value = "reached", isRequired = OptBoolean.FALSE)
           @Nullable Collection<String> reachedPairs,
-      @JsonProperty(value = "leadsNearest", isRequired = OptBoolean.FALSE)
+      @JsonProperty(value = HuntMembers.CORPUS_CLOSEST_APPROACHES, isRequired = OptBoolean.FALSE)
           @Nullable Map<String, GuidanceValue> closestApproaches,
-      @JsonProperty(value = "leads", isRequired = OptBoolean.FALSE)
+      @JsonProperty(value = HuntMembers.CORPUS_ENTRIES, isRequired = OptBoolean.FALSE)
           @Nullable Collection<CorpusEntry> entries) {
     this.reachedPairs = reachedPairs == null ? new TreeSet<>() : new TreeSet<>(reachedPairs);
     this.closestApproaches =
@@ -185,13 +186,13 @@ public final class Corpus {
    * Returns, for each numeric assertion, the closest that any run in the current block came to its
    * target.
    */
-  @JsonProperty("leadsNearest")
+  @JsonProperty(HuntMembers.CORPUS_CLOSEST_APPROACHES)
   SortedMap<String, GuidanceValue> closestApproaches() {
     return Collections.unmodifiableSortedMap(closestApproaches);
   }
 
   /** Returns the entries from which later runs may still branch, oldest first. */
-  @JsonProperty("leads")
+  @JsonProperty(HuntMembers.CORPUS_ENTRIES)
   Collection<CorpusEntry> activeEntries() {
     return Collections.unmodifiableCollection(entries);
   }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.results.FindingKind;
 import java.nio.file.Path;
@@ -40,14 +41,16 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  */
 public record HuntFinding(
     String kind,
-    @JsonProperty("broken") boolean isViolation,
+    @JsonProperty(HuntMembers.INVALID) boolean isViolation,
     String summary,
     @JsonProperty("run") long number,
     @JsonDeserialize(as = LinkedHashMap.class) SequencedMap<ScenarioKey<?>, String> options,
     long events,
     long runs,
-    @JsonProperty(value = "kept", isRequired = OptBoolean.FALSE) @Nullable String storedDirectory,
-    @JsonProperty(value = "beside", isRequired = OptBoolean.FALSE) @Nullable String baselineOutcome,
+    @JsonProperty(value = HuntMembers.STORED_DIRECTORY, isRequired = OptBoolean.FALSE)
+        @Nullable String storedDirectory,
+    @JsonProperty(value = HuntMembers.BASELINE_OUTCOME, isRequired = OptBoolean.FALSE)
+        @Nullable String baselineOutcome,
     @JsonProperty(value = "others", isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<OtherRun> otherRuns,

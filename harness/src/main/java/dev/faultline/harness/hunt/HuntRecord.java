@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.GuidanceValue;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.compat.HuntMembers;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -47,13 +48,13 @@ public final class HuntRecord {
    *     SeriesEvidence#inconclusive inconclusive} ones
    */
   public record Totals(
-      @JsonProperty("huntedMillis") long elapsedMillis,
-      @JsonProperty("last") long lastRunNumber,
+      @JsonProperty(HuntMembers.ELAPSED_MILLIS) long elapsedMillis,
+      @JsonProperty(HuntMembers.LAST_RUN) long lastRunNumber,
       long runs,
       long operations,
       long simulatedMillis,
-      @JsonProperty("broken") long invalidRuns,
-      @JsonProperty("undecided") long unknownRuns) {
+      @JsonProperty(HuntMembers.INVALID) long invalidRuns,
+      @JsonProperty(HuntMembers.UNKNOWN_RUNS) long unknownRuns) {
 
     private static Totals of(HuntedRun run) {
       Verdict verdict = run.run().verdict();
@@ -131,12 +132,13 @@ public final class HuntRecord {
   @JsonCreator
   HuntRecord(
       @JsonUnwrapped Totals totals,
-      @JsonProperty("moments") Map<String, Long> coveragePoints,
-      @JsonProperty(value = "nearest", isRequired = OptBoolean.FALSE)
+      @JsonProperty(HuntMembers.COVERAGE_POINTS) Map<String, Long> coveragePoints,
+      @JsonProperty(value = HuntMembers.CLOSEST_APPROACHES, isRequired = OptBoolean.FALSE)
           @Nullable Map<String, GuidanceValue> closestApproaches,
       @JsonProperty("findings") Collection<HuntFinding> findings,
-      @JsonProperty(value = "figures", isRequired = OptBoolean.FALSE) @Nullable HuntMetrics metrics,
-      @JsonProperty(value = "earlierFigures", isRequired = OptBoolean.FALSE)
+      @JsonProperty(value = HuntMembers.METRICS, isRequired = OptBoolean.FALSE)
+          @Nullable HuntMetrics metrics,
+      @JsonProperty(value = HuntMembers.BASELINE_METRICS, isRequired = OptBoolean.FALSE)
           @Nullable HuntMetrics baselineMetrics) {
     this.metrics = metrics == null ? new HuntMetrics() : metrics;
     this.baselineMetrics = baselineMetrics;
@@ -234,13 +236,13 @@ public final class HuntRecord {
    * Returns the number of runs that reached each coverage point. An unreached point is included
    * only if it is an assertion in the system's own code.
    */
-  @JsonProperty("moments")
+  @JsonProperty(HuntMembers.COVERAGE_POINTS)
   public SortedMap<String, Long> coveragePoints() {
     return Collections.unmodifiableSortedMap(coveragePoints);
   }
 
   /** Returns, for each numeric assertion, the closest that any run came to its target. */
-  @JsonProperty("nearest")
+  @JsonProperty(HuntMembers.CLOSEST_APPROACHES)
   public SortedMap<String, GuidanceValue> closestApproaches() {
     return Collections.unmodifiableSortedMap(closestApproaches);
   }
@@ -337,13 +339,13 @@ public final class HuntRecord {
   }
 
   /** Returns the performance metrics of the runs. */
-  @JsonProperty("figures")
+  @JsonProperty(HuntMembers.METRICS)
   public HuntMetrics metrics() {
     return metrics;
   }
 
   /** Returns the baseline metrics from an earlier hunt; null if there are none. */
-  @JsonProperty("earlierFigures")
+  @JsonProperty(HuntMembers.BASELINE_METRICS)
   public @Nullable HuntMetrics baselineMetrics() {
     return baselineMetrics;
   }

@@ -3,6 +3,7 @@ package dev.faultline.harness.scenario;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.system.SystemOptions;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonKey;
 import com.google.common.base.Splitter;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.HumanDuration;

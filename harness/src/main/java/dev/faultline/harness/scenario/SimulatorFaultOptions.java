@@ -1,6 +1,7 @@
 package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.simulation.Branch;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.ProgramKind;

@@ -2,6 +2,7 @@ package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.Plugins;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.scenario.GivenOptions.RawValue;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.workloads.Option;

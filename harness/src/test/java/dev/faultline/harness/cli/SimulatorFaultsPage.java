@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import static dev.faultline.harness.cli.ReferencePage.code;
 import static dev.faultline.harness.cli.ReferencePage.markdown;
 
+import dev.faultline.harness.compat.StoredNames;
 import dev.faultline.harness.simulation.SimulatorFault;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,8 +49,9 @@ final class SimulatorFaultsPage {
     page.table(
         List.of("Former name", "Current name"),
         Stream.of(SimulatorFault.values())
-            .filter(fault -> !fault.label().equals(fault.storedName()))
-            .map(fault -> List.of(code(fault.storedName()), code(fault.label())))
+            .filter(fault -> !fault.label().equals(StoredNames.storedFaults(fault.label())))
+            .map(fault ->
+                List.of(code(StoredNames.storedFaults(fault.label())), code(fault.label())))
             .toList());
     return page;
   }

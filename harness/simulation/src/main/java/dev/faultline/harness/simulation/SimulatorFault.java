@@ -12,78 +12,57 @@ import java.util.Locale;
  */
 public enum SimulatorFault {
   /** Rate: per message. */
-  LOSS(0.02, "loss", "Drop messages. On a TCP connection, the data arrives late instead."),
+  LOSS(0.02, "Drop messages. On a TCP connection, the data arrives late instead."),
   /** Rate: per message. */
-  DUPLICATION(
-      0.02, "repetition", "Deliver messages twice, the second time possibly seconds later."),
+  DUPLICATION(0.02, "Deliver messages twice, the second time possibly seconds later."),
   /** Rate: per message. */
-  DELAY(0.02, "delay", "Delay messages by up to 3 s, so that later ones overtake them."),
+  DELAY(0.02, "Delay messages by up to 3 s, so that later ones overtake them."),
   /** Rate: per message sent or sync. */
-  POWER_LOSS(
-      0.0005,
-      "flicker",
-      "Cut a node's power briefly. The node loses unsynced writes and restarts."),
+  POWER_LOSS(0.0005, "Cut a node's power briefly. The node loses unsynced writes and restarts."),
   /** The rate is the largest relative error of a clock. */
-  DRIFT(0.01, "drift", "Run each node's clock up to 1% fast or slow."),
+  DRIFT(0.01, "Run each node's clock up to 1% fast or slow."),
   /** Rate: per message sent. */
-  CLOCK_JUMP(0.0002, "leap", "Advance a node's monotonic clock by up to 3 s, as after a suspend."),
+  CLOCK_JUMP(0.0002, "Advance a node's monotonic clock by up to 3 s, as after a suspend."),
   /** Rate: per sync. */
-  STALL(0.002, "stall", "Make an fsync take up to 2 s longer."),
+  STALL(0.002, "Make an fsync take up to 2 s longer."),
   /** Rate: per sync. */
   DISK_ERRORS(
       0.0005,
-      "outage",
       "Fill a disk or fail an fsync. The node must stop, and restarts once the disk is repaired."),
   /** Rate: per power failure. */
   BIT_ROT(
       0.3,
-      "decay",
       "Flip a bit on disk during a power failure. The node must detect it and refuse to start until the bit is restored."),
   /** Rate: per election timeout that a node picks. */
   SPLIT_VOTES(
-      1,
-      "tie",
-      "Give nodes the same random election timeout, so that they campaign at the same time."),
+      1, "Give nodes the same random election timeout, so that they campaign at the same time."),
   /** Rate: per coverage point that a node reaches for the first time; lower afterwards. */
   TARGETED_FAULTS(
       1,
-      "ambush",
       "Pause, isolate or power off a node right after it reaches a rare state, such as a lost election."),
   /** Rate: per access to shared memory. */
-  RACE(
-      0.01,
-      "race",
-      "Preempt threads of an unmodified Java server between two accesses to shared memory."),
+  RACE(0.01, "Preempt threads of an unmodified Java server between two accesses to shared memory."),
   /** Enabled or disabled; it has no rate. */
   THREAD_STALLS(
       1,
-      "absence",
       "Suspend threads of an unmodified Java server for up to 0.5 s between two accesses to shared memory."),
   /** Enabled or disabled; it has no rate. */
   STATIC_FIELD_RACES(
-      1,
-      "statics",
-      "Like thread-stalls, but also between accesses to static fields that are not volatile."),
+      1, "Like thread-stalls, but also between accesses to static fields that are not volatile."),
   /** Rate: per change of a file; lower once that kind of change has occurred often. */
   CRASH_AFTER_WRITE(
       0.01,
-      "blackout",
       "Cut the power of one, several or all nodes right after a file is written, renamed or removed."),
   /** Enabled or disabled; it has no rate. */
   IDLE_CLIENTS(
       1,
-      "silence",
       "Send no requests for ten election timeouts between healing and the final reads. This exposes nodes that make progress only when a request arrives."),
   /** Enabled or disabled; it has no rate. */
   CONCURRENT_RECONFIGURATION(
-      1,
-      "operators",
-      "Run up to three uncoordinated membership changes at once, through any nodes."),
+      1, "Run up to three uncoordinated membership changes at once, through any nodes."),
   /** Enabled or disabled; it has no rate. */
   LEADER_CHURN(
-      1,
-      "coups",
-      "Isolate two to five leaders in a row, most of them as soon as they are elected.");
+      1, "Isolate two to five leaders in a row, most of them as soon as they are elected.");
 
   /** The faults that affect individual messages. */
   static final List<SimulatorFault> MESSAGE_FAULTS = List.of(LOSS, DUPLICATION, DELAY);
@@ -99,12 +78,12 @@ public enum SimulatorFault {
           LEADER_CHURN);
 
   private final double maxRate;
-  private final String storedName;
+
   private final String description;
 
-  SimulatorFault(double maxRate, String storedName, String description) {
+  SimulatorFault(double maxRate, String description) {
     this.maxRate = maxRate;
-    this.storedName = storedName;
+
     this.description = description;
   }
 
@@ -116,11 +95,6 @@ public enum SimulatorFault {
   /** Returns the name that {@code --with} and {@code --without} use. */
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  /** Returns the name in stored results, which is also accepted as an alias of {@link #label}. */
-  public String storedName() {
-    return storedName;
   }
 
   /** Returns what the fault does, in one or two sentences for users. */

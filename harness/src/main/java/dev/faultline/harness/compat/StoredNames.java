@@ -1,9 +1,7 @@
-package dev.faultline.harness.scenario;
+package dev.faultline.harness.compat;
 
 import com.google.common.collect.ImmutableBiMap;
-import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.NearestName;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,7 +14,7 @@ import java.util.regex.Pattern;
  * {@code scenario.yaml} were fixed. Those files keep the original names, and all input accepts
  * both.
  */
-final class StoredNames {
+public final class StoredNames {
 
   /** From the stored name to the documented one. */
   private static final ImmutableBiMap<String, String> KEYS =
@@ -26,28 +24,45 @@ final class StoredNames {
           "sleepers", "stalled-holders");
 
   private static final ImmutableBiMap<String, String> SIMULATOR_FAULTS =
-      Arrays.stream(SimulatorFault.values())
-          .collect(
-              ImmutableBiMap.toImmutableBiMap(SimulatorFault::storedName, SimulatorFault::label));
+      ImmutableBiMap.<String, String>builder()
+          .put("loss", "loss")
+          .put("repetition", "duplication")
+          .put("delay", "delay")
+          .put("flicker", "power-loss")
+          .put("drift", "drift")
+          .put("leap", "clock-jump")
+          .put("stall", "stall")
+          .put("outage", "disk-errors")
+          .put("decay", "bit-rot")
+          .put("tie", "split-votes")
+          .put("ambush", "targeted-faults")
+          .put("race", "race")
+          .put("absence", "thread-stalls")
+          .put("statics", "static-field-races")
+          .put("blackout", "crash-after-write")
+          .put("silence", "idle-clients")
+          .put("operators", "concurrent-reconfiguration")
+          .put("coups", "leader-churn")
+          .buildOrThrow();
 
   private static final Pattern NAME = Pattern.compile("[\\w-]+");
 
   private StoredNames() {}
 
-  static String documentedKey(String name) {
+  public static String documentedKey(String name) {
     return translate(name, KEYS);
   }
 
-  static String storedKey(String name) {
+  public static String storedKey(String name) {
     return KEYS.inverse().getOrDefault(name, name);
   }
 
   /** Translates each simulator fault in a list, and keeps the punctuation. */
-  static String documentedFaults(String list) {
+  public static String documentedFaults(String list) {
     return translateEach(list, SIMULATOR_FAULTS);
   }
 
-  static String storedFaults(String list) {
+  public static String storedFaults(String list) {
     return translateEach(list, SIMULATOR_FAULTS.inverse());
   }
 
