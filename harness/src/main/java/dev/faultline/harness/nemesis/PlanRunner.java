@@ -7,8 +7,10 @@ import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.fault.ActiveFaults;
+import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultAction.ArmFailpoint;
 import dev.faultline.nemeses.fault.FaultAction.ChangeAndRestart;
+import dev.faultline.nemeses.fault.FaultAction.Custom;
 import dev.faultline.nemeses.fault.FaultAction.HitCall;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
@@ -24,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Executes a fault plan against a cluster, on a run's event loop.
@@ -109,7 +110,7 @@ public final class PlanRunner {
   public CompletionStage<List<FaultRecord>> begin() {
     restarts.begin();
     for (FaultStep step : plan.steps()) {
-      add(step.fault().action() instanceof ChangeAndRestart ? restarts.create(step) : create(step));
+      add(step.fault().action() instanceof ChangeAndRestart ? new Step(step, context, restarts::createInjector) : create(step));
     }
     if (plan.waitsForLeaderChange()) {
       leaderWatcher.query();
@@ -135,15 +136,22 @@ public final class PlanRunner {
   }
 
   private void add(Step run) {
-    runs.put(run.step.id(), run);
-    context.triggers.add(run.step.trigger(), run::begin);
+    runs.put(run.definition().id(), run);
+    context.triggers.add(run.definition().trigger(), run::begin);
   }
 
-  private Step create(FaultStep step) {
-    return switch (step.fault().action()) {
-      case ArmFailpoint(Failpoint failpoint) -> new FailpointRun(step, failpoint, context);
-      case HitCall hit -> new CallFaultRun(step, hit.call(), context);
-      default -> new StepRun(step, context);
+  private Step create(FaultStep definition) {
+    return new Step(definition, context, this::createInjector);
+  }
+
+  private Injector createInjector(Step step) {
+    return switch (step.definition().fault().action()) {
+      case ArmFailpoint(Failpoint failpoint) -> new FailpointInjector(step, failpoint);
+      case HitCall hit -> new CallFaultInjector(step, hit.call());
+      
+      case Custom(CustomFault kind) when context.access.customFaults.isMaintenance(kind) ->
+          new MaintenanceInjector(step, kind);
+      default -> new StateInjector(step);
     };
   }
 
@@ -168,16 +176,19 @@ public final class PlanRunner {
 
   /** Returns how many more writes the active faults wait for. Must be called on the loop. */
   public long missingWrites() {
-    return faultSteps().mapToLong(StepRun::missingWrites).max().orElse(0);
+    return runs.values().stream()
+        .map(Step::injector)
+        .mapToLong(Injector::missingWrites)
+        .max()
+        .orElse(0);
   }
 
-  /** Returns the targets of the active faults. Must be called on the loop. */
+  /** Returns the nodes that active faults hold in some state. Must be called on the loop. */
   public List<String> activeTargets() {
-    return faultSteps().flatMap(run -> run.activeTargets().stream()).toList();
-  }
-
-  private Stream<StepRun> faultSteps() {
-    return runs.values().stream().filter(StepRun.class::isInstance).map(StepRun.class::cast);
+    return runs.values().stream()
+        .filter(run -> run.isActive() && run.injector() instanceof StateInjector)
+        .flatMap(run -> run.record().targets().stream())
+        .toList();
   }
 
   /** Returns the current record of every step, in plan order. Must be called on the loop. */
@@ -274,7 +285,10 @@ public final class PlanRunner {
 
   private void repeatFaults(Duration period, int round) {
     for (FaultStep step : plan.steps()) {
-      if (runs.get(step.id()) instanceof StepRun && step.trigger() instanceof Trigger.At) {
+      Step original = runs.get(step.id());
+      if (original != null
+          && !original.injector().isOneShot()
+          && step.trigger() instanceof Trigger.At) {
         FaultStep copy =
             new FaultStep(
                 step.id() + "#" + round,

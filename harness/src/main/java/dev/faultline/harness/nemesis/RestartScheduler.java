@@ -34,9 +34,9 @@ public final class RestartScheduler {
   private final RestartSettings settings;
 
   /** The steps that are due and wait for their turn, oldest first. */
-  private final List<RestartRun> queue = new ArrayList<>();
+  private final List<RestartInjector> queue = new ArrayList<>();
 
-  private final List<RestartRun> running = new ArrayList<>();
+  private final List<RestartInjector> running = new ArrayList<>();
 
   private final List<CompletableFuture<Boolean>> awaitingIdle = new ArrayList<>();
 
@@ -65,18 +65,19 @@ public final class RestartScheduler {
         });
   }
 
-  /** Creates the execution of {@code step}, and schedules the backup that it may need. */
-  RestartRun create(FaultStep step) {
+  /** Creates the injector of {@code step}, and schedules the backup that it may need. */
+  RestartInjector createInjector(Step step) {
+    FaultStep definition = step.definition();
     FileCorruption corruption = null;
-    if (step.fault().variant() instanceof CorruptionShape shape) {
+    if (definition.fault().variant() instanceof CorruptionShape shape) {
       corruption =
           new FileCorruption(
-              shape, settings.corruptible(), settings.seed().fork(step.id()).random());
+              shape, settings.corruptible(), settings.seed().fork(definition.id()).random());
       if (shape == CorruptionShape.RESTORE) {
-        scheduleBackup(step, corruption);
+        scheduleBackup(definition, corruption);
       }
     }
-    return new RestartRun(step, context, this, corruption);
+    return new RestartInjector(step, this, corruption);
   }
 
   private void scheduleBackup(FaultStep step, FileCorruption corruption) {
@@ -96,26 +97,26 @@ public final class RestartScheduler {
                 }));
   }
 
-  void enqueue(RestartRun run) {
-    queue.add(run);
+  void enqueue(RestartInjector restart) {
+    queue.add(restart);
     startNext();
   }
 
   /** Starts the steps that need neither a busy node nor a second upgrade at the same time. */
   private void startNext() {
-    boolean isUpgrading = running.stream().anyMatch(RestartRun::isUpgrade);
-    for (RestartRun run : List.copyOf(queue)) {
-      boolean isBusy = running.stream().anyMatch(other -> other.node().equals(run.node()));
-      if (!isBusy && !(isUpgrading && run.isUpgrade())) {
-        queue.remove(run);
-        running.add(run);
-        if (run.isRollback()) {
-          awaitService(run, context.access.loop.nowNanos() + READY_TIMEOUT.toNanos());
+    boolean isUpgrading = running.stream().anyMatch(RestartInjector::isUpgrade);
+    for (RestartInjector restart : List.copyOf(queue)) {
+      boolean isBusy = running.stream().anyMatch(other -> other.node().equals(restart.node()));
+      if (!isBusy && !(isUpgrading && restart.isUpgrade())) {
+        queue.remove(restart);
+        running.add(restart);
+        if (restart.isRollback()) {
+          awaitService(restart, context.access.loop.nowNanos() + READY_TIMEOUT.toNanos());
         } else {
-          run.execute();
+          restart.execute();
         }
       }
-      isUpgrading |= run.isUpgrade(); // The steps of an upgrade keep their order.
+      isUpgrading |= restart.isUpgrade(); // The steps of an upgrade keep their order.
     }
   }
 
@@ -124,8 +125,8 @@ public final class RestartScheduler {
    * as the run had done so before. Otherwise the old version would serve again at the end, and hide
    * that the new one does not work.
    */
-  private void awaitService(RestartRun rollback, long deadlineNanos) {
-    if (rollback.ended()) {
+  private void awaitService(RestartInjector rollback, long deadlineNanos) {
+    if (rollback.step.ended()) {
       return;
     }
     boolean lacksWrite =
@@ -156,12 +157,12 @@ public final class RestartScheduler {
     return queue.isEmpty() && running.isEmpty();
   }
 
-  void onStepEnded(RestartRun run) {
-    queue.remove(run);
-    running.remove(run);
+  void onStepEnded(RestartInjector restart) {
+    queue.remove(restart);
+    running.remove(restart);
     if (nodes.wereAllUpgraded()
-        && run.isUpgrade()
-        && !run.isRollback()
+        && restart.isUpgrade()
+        && !restart.isRollback()
         && writesBeforeNewVersion == 0) {
       writesBeforeNewVersion = context.acknowledgedWrites;
       valuesReadBeforeNewVersion = valuesRead;
@@ -252,13 +253,13 @@ public final class RestartScheduler {
     if (!hadRefused && nodes.hasRefusedRollback(node)) {
       Fault forward = new Fault(StandardFault.UPGRADE, UpgradeShape.FORWARD, List.of(node));
       rollbackRefusals++;
-      create(
-              new FaultStep(
-                  "refusal-" + rollbackRefusals,
-                  new Trigger.At(Duration.ZERO),
-                  ClusterAccess.POLL_INTERVAL,
-                  forward))
-          .begin();
+      FaultStep upgrade =
+          new FaultStep(
+              "refusal-" + rollbackRefusals,
+              new Trigger.At(Duration.ZERO),
+              ClusterAccess.POLL_INTERVAL,
+              forward);
+      new Step(upgrade, context, this::createInjector).begin();
     }
     return isRefusal;
   }

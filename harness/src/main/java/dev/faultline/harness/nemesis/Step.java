@@ -3,128 +3,230 @@ package dev.faultline.harness.nemesis;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
+import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The execution of one step of a fault plan. Each subclass is a state machine; this class keeps the
- * step's record and timer, and reports to the runner. Confined to the event loop.
+ * The life cycle of one step of a fault plan, which is the same for every kind of fault.
+ *
+ * <ol>
+ *   <li>The step's trigger fires, and calls {@link #begin}.
+ *   <li>Its {@link Injector} finds the targets, and calls {@link #start} or {@link #skip}.
+ *   <li>The injector applies the action, records its effect, and calls {@link #stop} in the end.
+ *   <li>The injector removes the action, and waits until the targets have recovered.
+ * </ol>
+ *
+ * <p>This class keeps the state, logs each transition, and triggers the steps that wait for this
+ * one. Confined to the event loop.
  */
-abstract sealed class Step permits StepRun, CallFaultRun, RestartRun, FailpointRun {
-  final FaultStep step;
-  final StepContext context;
-  FaultRecord record;
-  private Scheduler.@Nullable Timer timer;
-  private boolean ended;
-
-  Step(FaultStep step, StepContext context) {
-    this.step = step;
-    this.context = context;
-    this.record = new FaultRecord(step.id(), step.fault(), List.of(), Effect.SKIPPED, "not begun");
+final class Step {
+  private enum State {
+    WAITING,
+    TARGETING,
+    ACTIVE,
+    HEALING,
+    ENDED
   }
 
-  /** Begins the step, unless it has already begun or ended. */
-  abstract void begin();
+  private final FaultStep definition;
+  private final StepContext context;
+  private final Injector injector;
+  private State state = State.WAITING;
+  private FaultRecord record;
+  private @Nullable ActiveFault fault;
+  private Scheduler.@Nullable Timer timer;
 
-  /** Ends the step because all faults are being healed. The caller restores the links and nodes. */
-  abstract void abort();
+  Step(FaultStep definition, StepContext context, Function<Step, Injector> injectorFactory) {
+    this.definition = definition;
+    this.context = context;
+    this.record =
+        new FaultRecord(
+            definition.id(), definition.fault(), List.of(), Effect.SKIPPED, "not begun");
+    this.injector = injectorFactory.apply(this);
+  }
 
-  /** Enters the final state. Called before the runner learns that the step has ended. */
-  abstract void onEnd();
+  FaultStep definition() {
+    return definition;
+  }
 
-  final FaultRecord record() {
+  StepContext context() {
+    return context;
+  }
+
+  Injector injector() {
+    return injector;
+  }
+
+  FaultRecord record() {
     return record;
   }
 
-  final boolean ended() {
-    return ended;
+  boolean isActive() {
+    return state == State.ACTIVE;
   }
 
-  /** Replaces the step's timer, which is cancelled when the step ends. */
-  final void setTimer(Duration delay, Runnable task) {
-    cancelTimer();
-    timer = context.access.loop.after(delay.toNanos(), task);
+  boolean ended() {
+    return state == State.ENDED;
   }
 
-  final void cancelTimer() {
-    if (timer != null) {
-      timer.cancel();
+  /** Begins to look for the targets, unless the step has already begun or ended. */
+  void begin() {
+    if (state == State.WAITING) {
+      state = State.TARGETING;
+      injector.findTargets();
     }
   }
 
-  /** Sets the record's effect, and appends {@code detail} unless it is empty. */
-  final void updateRecord(Effect effect, String detail) {
-    boolean hasBoth = !record.detail().isEmpty() && !detail.isEmpty();
-    record = record.with(effect, record.detail() + (hasBoth ? "; " : "") + detail);
+  /**
+   * Opens the fault's window in the history and injects it, unless the step has been aborted.
+   *
+   * @param detail how the targets were chosen; may be empty
+   */
+  void start(ActiveFault resolved, String detail) {
+    if (state == State.TARGETING) {
+      state = State.ACTIVE;
+      fault = resolved;
+      record =
+          new FaultRecord(
+              definition.id(), resolved.fault(), resolved.targets(), Effect.PENDING, detail);
+      injector.beforeStart();
+      context.log.started(record);
+      injector.inject(resolved);
+    }
   }
 
-  final void reportProblem(String problem) {
-    context.log.reportProblem(step.id() + ": " + problem);
+  /** Triggers the steps that wait for this fault to start. */
+  void notifyStarted() {
+    context.triggers.onEvent(new Trigger.FaultStarted(definition.id()));
   }
 
-  final void reportInjectionErrors(ReconcileResult result) {
-    result.errors().forEach(this::reportProblem);
-    result.harnessErrors().forEach(context.log::injectionFailed);
+  /** Removes the fault if it is active, and ends the step once its targets have recovered. */
+  void stop() {
+    if (state != State.ACTIVE) {
+      return;
+    }
+    state = State.HEALING;
+    ActiveFault active = Objects.requireNonNull(fault);
+    context.log.removing(definition.id());
+    injector.remove(
+        active,
+        result -> {
+          result.errors().forEach(this::reportProblem);
+          result.harnessErrors().forEach(context.log::removalFailed);
+          reportStopped();
+          injector.awaitRecovery(active, this::onRecoveryChecked);
+        });
   }
 
-  final void reportRemovalErrors(ReconcileResult result) {
-    result.errors().forEach(this::reportProblem);
-    result.harnessErrors().forEach(context.log::removalFailed);
-  }
-
-  /** Records that the fault has stopped, and triggers the steps that wait for that. */
-  final void reportStopped() {
-    context.log.stopped(record);
-    context.triggers.onEvent(new Trigger.FaultStopped(step.id()));
-  }
-
-  /** Like {@link #reportStopped}, for a fault whose healing needs no check. */
-  final void reportStoppedAndHealed() {
-    context.log.stopped(record);
-    context.log.healed(step.id());
-    context.triggers.onEvent(new Trigger.FaultStopped(step.id()));
-  }
-
-  /** Ends the step with the problems that a {@link HealCheck} has found. */
-  final void endAfterHealCheck(List<String> problems) {
+  private void onRecoveryChecked(List<String> problems) {
     problems.forEach(problem -> reportProblem("after the fault " + problem));
     if (problems.isEmpty()) {
-      context.log.healed(step.id());
+      context.log.healed(definition.id());
     }
     end();
   }
 
+  /** Ends the step because all faults are being healed. The caller restores the links and nodes. */
+  void abort() {
+    switch (state) {
+      case WAITING -> discard();
+      case TARGETING -> injector.abortTargeting();
+      case ACTIVE -> injector.abort();
+      case HEALING, ENDED -> {}
+    }
+  }
+
   /** Ends a step that was due but cannot be applied. The history records the reason. */
-  final void skip(List<String> targets, String reason) {
+  void skip(List<String> targets, String reason) {
     endUnapplied(targets, Effect.SKIPPED, reason);
   }
 
   /** Like {@link #skip}, but records {@code effect}. An ineffective step forbids VALID. */
-  final void endUnapplied(List<String> targets, Effect effect, String reason) {
-    record = new FaultRecord(step.id(), step.fault(), targets, effect, reason);
+  void endUnapplied(List<String> targets, Effect effect, String reason) {
+    setOutcome(targets, effect, reason);
     context.log.started(record);
     reportStopped();
     end();
   }
 
-  /** Ends a step that is aborted before it begins. It leaves no trace in the history. */
-  final void abortBeforeStart() {
+  /** Ends a step that waited in vain for a target. The history gets only its stop event. */
+  void endWithoutTarget(Effect effect, String reason) {
+    record = record.with(effect, reason);
+    context.log.stopped(record);
+    end();
+  }
+
+  /** Ends a step that has not started, and leaves no trace of it in the history. */
+  void discard() {
     record = record.with(Effect.SKIPPED, "the main phase ended before it began");
     end();
   }
 
-  final void abortLookup(TargetLookup lookup) {
-    lookup.cancel();
-    skip(List.of(), "the main phase ended while its targets were looked up");
+  private void reportStopped() {
+    context.log.stopped(record);
+    context.triggers.onEvent(new Trigger.FaultStopped(definition.id()));
   }
 
-  final void end() {
+  private void end() {
     cancelTimer();
-    ended = true;
-    onEnd();
+    state = State.ENDED;
+    injector.onEnd();
     context.onStepEnd.run();
+  }
+
+  /** Replaces the step's timer, which is cancelled when the step ends. */
+  void setTimer(Duration delay, Runnable task) {
+    cancelTimer();
+    timer = context.access.loop.after(delay.toNanos(), task);
+  }
+
+  void cancelTimer() {
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  /** Replaces the targets, the effect and the detail that have been recorded so far. */
+  void setOutcome(List<String> targets, Effect effect, String detail) {
+    record = new FaultRecord(definition.id(), record.fault(), targets, effect, "");
+    recordEffect(effect, detail);
+  }
+
+  /** Records an observed effect, and appends {@code detail} unless it is empty. */
+  void recordEffect(Effect effect, String detail) {
+    if (effect == Effect.EFFECTIVE) {
+      context.effectiveKinds.add(definition.fault().kind());
+    }
+    recordUnconfirmedEffect(effect, detail);
+  }
+
+  /** Like {@link #recordEffect}, but does not change {@link #isKindConfirmed} for any step. */
+  void recordUnconfirmedEffect(Effect effect, String detail) {
+    boolean hasBoth = !record.detail().isEmpty() && !detail.isEmpty();
+    record = record.with(effect, record.detail() + (hasBoth ? "; " : "") + detail);
+  }
+
+  void addDetail(String detail) {
+    recordUnconfirmedEffect(record.effect(), detail);
+  }
+
+  /** Returns whether any fault of this step's kind has been observed to take effect. */
+  boolean isKindConfirmed() {
+    return context.effectiveKinds.contains(definition.fault().kind());
+  }
+
+  void reportProblem(String problem) {
+    context.log.reportProblem(definition.id() + ": " + problem);
+  }
+
+  void reportInjectionErrors(ReconcileResult result) {
+    result.errors().forEach(this::reportProblem);
+    result.harnessErrors().forEach(context.log::injectionFailed);
   }
 }

@@ -7,7 +7,6 @@ import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultScope;
 import dev.faultline.nemeses.fault.OfferedFault;
 import dev.faultline.nemeses.fault.Reach;
-import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
 import java.time.Duration;
@@ -37,38 +36,32 @@ final class TargetLookup {
    */
   private static final Duration FIRST_FAULT_LEADER_TIMEOUT = Duration.ofSeconds(15);
 
-  private final FaultStep step;
+  private final Step step;
+  private final FaultStep definition;
   private final StepContext context;
   private final BiConsumer<ActiveFault, String> onResolved;
-  private final BiConsumer<List<String>, String> onSkipped;
   private boolean waited;
-  private boolean cancelled;
+
+  /** Creates a lookup that starts or skips {@code step}, unless that ends first. */
+  TargetLookup(Step step) {
+    this(step, step::start);
+  }
 
   /**
-   * Creates a lookup.
+   * Creates a lookup that leaves the start of the step to {@code onResolved}.
    *
    * @param onResolved receives the fault with its targets, and a description of the leader if one
    *     was needed
-   * @param onSkipped receives the targets, if known, and the reason why the fault cannot be applied
    */
-  TargetLookup(
-      FaultStep step,
-      StepContext context,
-      BiConsumer<ActiveFault, String> onResolved,
-      BiConsumer<List<String>, String> onSkipped) {
+  TargetLookup(Step step, BiConsumer<ActiveFault, String> onResolved) {
     this.step = step;
-    this.context = context;
+    this.definition = step.definition();
+    this.context = step.context();
     this.onResolved = onResolved;
-    this.onSkipped = onSkipped;
-  }
-
-  /** Cancels the lookup. No callback is called afterwards. */
-  void cancel() {
-    cancelled = true;
   }
 
   void find() {
-    if (step.fault().needsLeader()) {
+    if (definition.fault().needsLeader()) {
       Duration timeout = isFirstTimedOfKind() ? FIRST_FAULT_LEADER_TIMEOUT : LEADER_TIMEOUT;
       findLeader(context.access.loop.nowNanos() + timeout.toNanos());
     } else {
@@ -77,15 +70,14 @@ final class TargetLookup {
   }
 
   private boolean isFirstTimedOfKind() {
-    return step.trigger() instanceof Trigger.At
-        && !context.effectiveKinds.contains(step.fault().kind());
+    return definition.trigger() instanceof Trigger.At && !step.isKindConfirmed();
   }
 
   private void findLeader(long deadlineNanos) {
     context.leaderFinder.find(
-        FaultScope.of(step.fault().spec(), context.access.roles).leaderCandidates(),
+        FaultScope.of(definition.fault().spec(), context.access.roles).leaderCandidates(),
         leader -> {
-          if (cancelled) {
+          if (step.ended()) {
             return;
           }
           if (leader != null) {
@@ -94,7 +86,7 @@ final class TargetLookup {
             context.access.loop.after(
                 ClusterAccess.POLL_INTERVAL.toNanos(), () -> findLeader(deadlineNanos));
           } else {
-            onSkipped.accept(List.of(), "no leader was found");
+            step.skip(List.of(), "no leader was found");
           }
         });
   }
@@ -104,16 +96,17 @@ final class TargetLookup {
    * a suitable state.
    */
   private void resolveTargets(@Nullable NodeStatus leader) {
-    if (cancelled) {
+    if (step.ended()) {
       return;
     }
     Optional<OfferedFault> offer =
-        step.fault().kind() instanceof CustomFault custom
+        definition.fault().kind() instanceof CustomFault custom
             ? context.access.customFaults.offer(custom)
             : Optional.empty();
     ActiveFault fault =
-        step.fault()
-            .resolve(step.id(), context.access.roles, leader == null ? null : leader.node())
+        definition
+            .fault()
+            .resolve(definition.id(), context.access.roles, leader == null ? null : leader.node())
             .mayCrashTargets(offer.filter(OfferedFault::mayCrashNodes).isPresent());
     String leaderDetail =
         leader == null ? "" : "leader " + leader.node() + " of term " + leader.term();
@@ -161,9 +154,9 @@ final class TargetLookup {
             fault.observedLinks(context.access.cluster.nodes()),
             Set.of(),
             fault.disconnected(),
-            step.duration(),
+            definition.duration(),
             unused -> {
-              if (!cancelled) {
+              if (!step.ended()) {
                 find(); // The leader may have changed meanwhile.
               }
             })
@@ -172,29 +165,31 @@ final class TargetLookup {
 
   private void selectLiveTargets(
       ActiveFault fault, Map<String, NodeCondition> conditions, String leaderDetail) {
-    if (cancelled) {
+    if (step.ended()) {
       return;
     }
     List<String> alive =
         fault.targets().stream().filter(node -> canTarget(node, conditions.get(node))).toList();
     if (alive.isEmpty()) {
-      onSkipped.accept(fault.targets(), "every target was down or stopped already");
+      step.skip(fault.targets(), "every target was down or stopped already");
     } else {
       onResolved.accept(fault.withTargets(alive), leaderDetail);
     }
   }
 
   private boolean canTarget(String node, @Nullable NodeCondition condition) {
+    NodeCondition desired = definition.fault().action().condition();
     return switch (condition) {
       case EXITED -> {
         context.nodes.recordExit(node);
         yield false;
       }
       case ABSENT -> false;
-      case DOWN -> step.fault().kind() == StandardFault.MEMBER; // A dead node is replaced.
+      case DOWN -> desired == NodeCondition.ABSENT; // A dead node is replaced.
       case PAUSED ->
-          step.fault().kind() != StandardFault.PAUSE
-              && !(step.fault().kind() instanceof CustomFault); // A paused node cannot respond.
+          desired != NodeCondition.PAUSED
+              && !(definition.fault().kind()
+                  instanceof CustomFault); // A paused node cannot respond.
       // A node that is shutting down for its upgrade would exit under the fault.
       case RUNNING -> !context.reconciler.faults().isShuttingDown(node);
       // If the state is unknown, targeting a dead node is better than skipping a running one.

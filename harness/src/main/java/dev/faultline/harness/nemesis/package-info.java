@@ -14,11 +14,11 @@
  * a time for each node. A change counts only once it has been observed, through a probe over the
  * link or the state of the process.
  *
- * <p>Four state machines execute steps: {@code RestartRun} for upgrades and corruption, {@code
- * FailpointRun} for failpoints, {@code CallFaultRun} for call faults, and {@code StepRun} for the
- * rest. A maintenance operation is a custom fault without a duration, which is performed instead of
- * applied and healed. All are steps of one plan, so they are replayed alike. They share a {@code
- * StepContext}, and do not know the runner.
+ * <p>Every fault goes through the life cycle of {@code Step}: its trigger fires, its targets are
+ * found, and its action is applied and removed. An {@code Injector} supplies only the mechanism.
+ * {@code StateInjector} holds links and nodes in a state, and the others serve failpoints, call
+ * faults, maintenance operations, and restarts with another version or damaged data. Steps share a
+ * {@code StepContext}, and do not know the runner.
  *
  * <p><b>Example.</b> At 12 s, {@code pause:leader} is due. All nodes are asked for their status.
  * Node n2 claims to lead in term 7 and n4 in term 6, so n2 is the target. The fault is written to

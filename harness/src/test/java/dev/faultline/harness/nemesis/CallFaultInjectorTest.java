@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class CallFaultRunTest extends PlansOnACluster {
+class CallFaultInjectorTest extends PlansOnACluster {
 
   private static Fault first(StandardFault kind) {
     return new Fault(new HitCall(kind, 1, Duration.ofMillis(300)), Target.ONE, List.of("n1"), "");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class FailpointRunTest extends PlansOnACluster {
+class FailpointInjectorTest extends PlansOnACluster {
 
   private static final SitePattern SITE = SitePattern.parse("fsync:db:main/save@123456");
 

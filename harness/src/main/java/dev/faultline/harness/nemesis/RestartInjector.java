@@ -2,38 +2,28 @@ package dev.faultline.harness.nemesis;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.loop.StageFailure;
+import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.fault.Variant.CorruptionShape;
 import dev.faultline.nemeses.fault.Variant.UpgradeShape;
-import dev.faultline.nemeses.plan.FaultStep;
-import dev.faultline.nemeses.plan.Trigger;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of a step that stops one node, changes its version or damages its data, and
- * starts it again. The step's duration is the time for which the node stays down after the change.
+ * Stops one node, changes its version or damages its data, and starts it again. The step's duration
+ * is the time for which the node stays down after the change.
  *
  * <p>The change itself proves the step's effect, so no probes are needed.
  */
-final class RestartRun extends Step {
+final class RestartInjector extends Injector {
   /** How long a node may take to shut down before it is killed. */
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
-  private enum State {
-    WAITING,
-    /** The step is due, and waits for its turn. */
-    QUEUED,
-    STOPPING,
-    CHANGING,
-    DOWN,
-    STARTING,
-    ENDED
-  }
 
   private final RestartScheduler restarts;
   private final String node;
@@ -42,17 +32,15 @@ final class RestartRun extends Step {
   /** Null if the step belongs to an upgrade. */
   private final @Nullable FileCorruption corruption;
 
-  private State state = State.WAITING;
-  private boolean aborted;
+  private boolean shutsDownGracefully;
+  private boolean hasChangeBegun;
+  private boolean isChanging;
+  private boolean isAborted;
 
-  RestartRun(
-      FaultStep step,
-      StepContext context,
-      RestartScheduler restarts,
-      @Nullable FileCorruption corruption) {
-    super(step, context);
+  RestartInjector(Step step, RestartScheduler restarts, @Nullable FileCorruption corruption) {
+    super(step);
     this.restarts = restarts;
-    this.fault = step.fault().resolve(step.id(), context.access.roles, null);
+    this.fault = definition.fault().resolve(definition.id(), context.access.roles, null);
     this.node = fault.targets().getFirst();
     this.corruption = corruption;
   }
@@ -70,16 +58,18 @@ final class RestartRun extends Step {
   }
 
   private boolean isForward() {
-    return step.fault().variant() == UpgradeShape.FORWARD;
+    return definition.fault().variant() == UpgradeShape.FORWARD;
+  }
+
+  /** The plan names the target, but the step has to wait for its turn. */
+  @Override
+  void findTargets() {
+    restarts.enqueue(this);
   }
 
   @Override
-  void begin() {
-    if (state != State.WAITING) {
-      return;
-    }
-    state = State.QUEUED;
-    restarts.enqueue(this);
+  void abortTargeting() {
+    step.discard();
   }
 
   /** Stops the node, unless it has exited or the upgrade has been called off. */
@@ -88,7 +78,7 @@ final class RestartRun extends Step {
         () -> context.access.cluster.condition(node),
         ClusterAccess.QUERY_TIMEOUT,
         (condition, unused) -> {
-          if (state != State.QUEUED) {
+          if (step.ended()) {
             return;
           }
           Optional<String> blocker =
@@ -97,25 +87,25 @@ final class RestartRun extends Step {
                   : Optional.empty();
           if (condition == NodeCondition.EXITED && !context.nodes.hasRefusedRollback(node)) {
             context.nodes.recordExit(node);
-            skip(fault.targets(), node + " has exited");
+            step.skip(fault.targets(), node + " has exited");
           } else if (blocker.isPresent()) {
-            skip(fault.targets(), blocker.get());
+            step.skip(fault.targets(), blocker.get());
           } else if (isRollback() && restarts.newVersionDidNotServe()) {
-            endUnapplied(
+            step.endUnapplied(
                 fault.targets(),
                 Effect.INEFFECTIVE,
                 "called off, because the new version did not serve both writes and reads");
           } else {
-            stopNode(isUpgrade() && condition == NodeCondition.RUNNING);
+            shutsDownGracefully = isUpgrade() && condition == NodeCondition.RUNNING;
+            step.start(fault, "");
           }
         });
   }
 
-  private void stopNode(boolean gracefully) {
-    state = State.STOPPING;
-    record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.PENDING, "");
-    context.log.started(record);
-    if (!gracefully || context.reconciler.faults().condition(node) != NodeCondition.RUNNING) {
+  @Override
+  void inject(ActiveFault active) {
+    if (!shutsDownGracefully
+        || context.reconciler.faults().condition(node) != NodeCondition.RUNNING) {
       kill();
       return;
     }
@@ -137,37 +127,38 @@ final class RestartRun extends Step {
           if (condition == NodeCondition.DOWN || condition == NodeCondition.EXITED) {
             kill();
           } else if (context.access.loop.nowNanos() >= deadlineNanos) {
-            updateRecord(
+            step.recordEffect(
                 Effect.PENDING,
                 "killed, because it did not shut down within "
                     + SHUTDOWN_TIMEOUT.toSeconds()
                     + " s");
             kill();
-          } else if (state == State.STOPPING) {
+          } else if (step.isActive()) {
             context.access.loop.after(POLL_INTERVAL.toNanos(), () -> awaitShutdown(deadlineNanos));
           }
         });
   }
 
   private void kill() {
-    if (state != State.STOPPING) {
+    if (!step.isActive()) {
       return;
     }
     context.reconciler.add(
         fault,
         result -> {
-          reportInjectionErrors(result);
-          if (state == State.STOPPING && result.errors().isEmpty()) {
+          step.reportInjectionErrors(result);
+          if (step.isActive() && result.errors().isEmpty()) {
             applyChange();
-          } else if (state == State.STOPPING) {
-            updateRecord(Effect.INEFFECTIVE, node + " could not be stopped");
-            startNode();
+          } else if (step.isActive()) {
+            step.recordEffect(Effect.INEFFECTIVE, node + " could not be stopped");
+            step.stop();
           }
         });
   }
 
   private void applyChange() {
-    state = State.CHANGING;
+    hasChangeBegun = true;
+    isChanging = true;
     FileCorruption fileCorruption = corruption;
     if (fileCorruption == null) {
       context.access.call(
@@ -176,7 +167,7 @@ final class RestartRun extends Step {
           (unused, error) -> {
             if (error == null) {
               context.nodes.recordInstall(node, isForward());
-              updateRecord(Effect.EFFECTIVE, "");
+              step.recordEffect(Effect.EFFECTIVE, "");
             }
             onChangeApplied(error);
           });
@@ -188,10 +179,10 @@ final class RestartRun extends Step {
         (damage, error) -> {
           if (damage != null && damage.isPresent()) {
             context.nodes.recordDamage(node, damage.get());
-            updateRecord(Effect.EFFECTIVE, damage.get().description());
+            step.recordEffect(Effect.EFFECTIVE, damage.get().description());
           } else if (error == null) {
-            boolean restores = step.fault().variant() == CorruptionShape.RESTORE;
-            updateRecord(
+            boolean restores = definition.fault().variant() == CorruptionShape.RESTORE;
+            step.recordEffect(
                 Effect.SKIPPED, restores ? "no data file had changed" : "no data file was found");
           }
           onChangeApplied(error);
@@ -199,60 +190,56 @@ final class RestartRun extends Step {
   }
 
   private void onChangeApplied(@Nullable Throwable error) {
-    state = State.DOWN;
+    isChanging = false;
     if (error != null) {
       // The node's data may be in any state now, so the system is not to blame for what follows.
       String failure =
-          node + ": " + step.fault().name() + " failed: " + StageFailure.message(error);
-      updateRecord(Effect.INEFFECTIVE, failure);
+          node + ": " + definition.fault().name() + " failed: " + StageFailure.message(error);
+      step.recordEffect(Effect.INEFFECTIVE, failure);
       context.log.killFailed(failure);
     }
-    context.triggers.onEvent(new Trigger.FaultStarted(step.id()));
-    if (aborted) {
-      startNode();
+    step.notifyStarted();
+    if (isAborted) {
+      step.stop();
     } else {
-      context.access.loop.after(step.duration().toNanos(), this::startNode);
+      context.access.loop.after(definition.duration().toNanos(), step::stop);
     }
-  }
-
-  private void startNode() {
-    if (state != State.STOPPING && state != State.DOWN) {
-      return;
-    }
-    state = State.STARTING;
-    context.log.removing(step.id());
-    context.reconciler.remove(
-        fault,
-        result -> {
-          reportRemovalErrors(result);
-          reportStoppedAndHealed();
-          if (isUpgrade()) {
-            restarts.awaitReady(node, this::end);
-          } else {
-            end();
-          }
-        });
   }
 
   @Override
   void abort() {
-    aborted = true;
-    switch (state) {
-      case WAITING, QUEUED -> abortBeforeStart();
-      case STOPPING -> {
-        updateRecord(Effect.SKIPPED, "cut short by the end of the main phase");
-        // A node that is shutting down still looks healthy, and would not be restarted.
-        context.reconciler.add(fault, result -> {});
-        startNode();
-      }
-      case DOWN -> startNode();
-      case CHANGING, STARTING, ENDED -> {}
+    isAborted = true;
+    if (!hasChangeBegun) {
+      step.recordEffect(Effect.SKIPPED, CUT_SHORT);
+      // A node that is shutting down still looks healthy, and would not be restarted.
+      context.reconciler.add(fault, result -> {});
+    }
+    if (!isChanging) { // Otherwise the node would start while its files are being changed.
+      step.stop();
+    }
+  }
+
+  @Override
+  void remove(ActiveFault active, Consumer<ReconcileResult> onRemoved) {
+    context.reconciler.remove(active, onRemoved);
+  }
+
+  @Override
+  void awaitRecovery(ActiveFault active, Consumer<List<String>> onDone) {
+    if (isUpgrade()) {
+      restarts.awaitReady(node, () -> onDone.accept(List.of()));
+    } else {
+      onDone.accept(List.of());
     }
   }
 
   @Override
   void onEnd() {
-    state = State.ENDED;
     restarts.onStepEnded(this);
+  }
+
+  @Override
+  boolean isOneShot() {
+    return true;
   }
 }

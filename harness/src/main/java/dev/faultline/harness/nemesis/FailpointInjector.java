@@ -1,0 +1,89 @@
+package dev.faultline.harness.nemesis;
+
+import dev.faultline.checkers.faults.FaultWindow.Effect;
+import dev.faultline.harness.nemesis.Reconciler.ReconcileResult;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.FailpointHit;
+import dev.faultline.nemeses.fault.ActiveFault;
+import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultAction;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Injects a failpoint. Its target is the first node that makes the call, so it stays armed until
+ * then, or until the main phase ends. Its duration, and its window in the history, begin with that
+ * call.
+ *
+ * <p>A node whose disk has returned an error is restarted at the end, even if it has not exited.
+ * Many programs rightly refuse writes from then on, and leave the restart to an operator.
+ */
+final class FailpointInjector extends Injector {
+  private final Failpoint failpoint;
+
+  /** The functions on the stack of the thread that made the call, innermost first. */
+  private List<String> stack = List.of();
+
+  FailpointInjector(Step step, Failpoint failpoint) {
+    super(step);
+    this.failpoint = failpoint;
+  }
+
+  @Override
+  void findTargets() {
+    List<String> candidates = resolve(definition.fault()).targets();
+    var unused =
+        context.access.cluster.arm(definition.id(), failpoint, candidates).thenAccept(this::onHit);
+  }
+
+  private void onHit(FailpointHit hit) {
+    stack = hit.stack();
+    step.start(resolve(Fault.of(failpoint.at(hit.site()), List.of(hit.node()))), "");
+  }
+
+  private ActiveFault resolve(Fault fault) {
+    return fault.resolve(definition.id(), context.access.roles, null);
+  }
+
+  @Override
+  void abortTargeting() {
+    context.access.cluster.disarm(definition.id());
+    step.endWithoutTarget(
+        failpoint.isOptional() ? Effect.SKIPPED : Effect.INEFFECTIVE, "no node made the call");
+  }
+
+  @Override
+  void inject(ActiveFault fault) {
+    context.log.applied(definition.id());
+    step.recordEffect(Effect.EFFECTIVE, "in " + String.join(", called by ", stack));
+    FaultAction action = definition.fault().action();
+    if (action.restartsTargets()) {
+      context.reconciler.add(
+          action.killsTargets() ? killOf(fault.targets().getFirst()) : fault.mayCrashTargets(true),
+          this::reportErrors);
+    }
+    context.schedule(definition.duration(), step::stop);
+    step.notifyStarted();
+  }
+
+  @Override
+  void remove(ActiveFault fault, Consumer<ReconcileResult> onRemoved) {
+    context.access.cluster.disarm(definition.id());
+    if (definition.fault().action().restartsTargets()) {
+      ActiveFault kill = killOf(fault.targets().getFirst());
+      context.reconciler.add(kill, this::reportErrors);
+      context.reconciler.remove(kill, onRemoved);
+    } else {
+      onRemoved.accept(ReconcileResult.OK);
+    }
+  }
+
+  private void reportErrors(ReconcileResult result) {
+    result.errors().forEach(step::reportProblem);
+  }
+
+  @Override
+  boolean isOneShot() {
+    return true;
+  }
+}
