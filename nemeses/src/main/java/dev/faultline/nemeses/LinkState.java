@@ -83,6 +83,16 @@ public record LinkState(
         longer(pieceDelay, other.pieceDelay));
   }
 
+  /** Returns whether the link delays a probe by no more than {@link #maxDelay}. */
+  public boolean hasBoundedDelay() {
+    return !cut && bytesPerSecond == 0 && pieceBytes == 0;
+  }
+
+  /** Returns the longest delay that the link adds to a probe, if it {@link #hasBoundedDelay}. */
+  public Duration maxDelay() {
+    return latency.plus(jitter).plus(stall);
+  }
+
   private static Duration longer(Duration a, Duration b) {
     return a.compareTo(b) >= 0 ? a : b;
   }

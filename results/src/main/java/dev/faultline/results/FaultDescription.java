@@ -113,10 +113,14 @@ public final class FaultDescription {
       case "failpoint:power-loss" -> "power loss at " + nodes + " " + description;
       case "failpoint:error" -> "error at " + nodes + " " + description;
       case "failpoint:stall" -> "a thread of " + nodes + " stalled " + description;
+      // A custom fault has a description only if another tool recorded it, in its own format.
       default ->
-          description.isEmpty() && !variant.isEmpty()
-              ? fault.fault() + " at " + nodes
-              : describeUnknown(fault);
+          variant.isEmpty() || (fault.attributes().custom() && !description.isEmpty())
+              ? describeUnknown(fault)
+              : fault.fault()
+                  + " at "
+                  + nodes
+                  + (description.isEmpty() ? "" : " (" + description + ")");
     };
   }
 

@@ -86,7 +86,7 @@ final class EffectProbes {
     this.context = context;
     this.duration = duration;
     this.roundInterval = roundInterval;
-    this.clocks = new ClockComparison(fault.fault().clock());
+    this.clocks = new ClockComparison(fault.fault().action().clock());
     // Even a short fault must leave time for two probes to time out.
     this.timeout =
         Comparators.max(

@@ -62,16 +62,12 @@ final class FaultVisibility {
     return cluster.probePath(link).stream()
             .allMatch(
                 hop -> responsiveNodes.contains(hop.from()) && responsiveNodes.contains(hop.to()))
-        && otherStatesOnPath(link)
-            .allMatch(
-                state -> !state.cut() && state.bytesPerSecond() == 0 && state.pieceBytes() == 0);
+        && otherStatesOnPath(link).allMatch(LinkState::hasBoundedDelay);
   }
 
   /** Returns the maximum delay that other faults can add to a probe of the link. */
   Duration delayByOtherFaults(Link link) {
-    return otherStatesOnPath(link)
-        .map(state -> state.latency().plus(state.jitter()).plus(state.stall()))
-        .reduce(Duration.ZERO, Duration::plus);
+    return otherStatesOnPath(link).map(LinkState::maxDelay).reduce(Duration.ZERO, Duration::plus);
   }
 
   /** Returns the states that other faults impose on the links along a probe's path. */

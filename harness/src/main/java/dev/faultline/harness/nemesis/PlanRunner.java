@@ -110,7 +110,10 @@ public final class PlanRunner {
   public CompletionStage<List<FaultRecord>> begin() {
     restarts.begin();
     for (FaultStep step : plan.steps()) {
-      add(step.fault().action() instanceof ChangeAndRestart ? new Step(step, context, restarts::createInjector) : create(step));
+      add(
+          step.fault().action() instanceof ChangeAndRestart
+              ? new Step(step, context, restarts::createInjector)
+              : create(step));
     }
     if (plan.waitsForLeaderChange()) {
       leaderWatcher.query();
@@ -148,7 +151,7 @@ public final class PlanRunner {
     return switch (step.definition().fault().action()) {
       case ArmFailpoint(Failpoint failpoint) -> new FailpointInjector(step, failpoint);
       case HitCall hit -> new CallFaultInjector(step, hit.call());
-      
+
       case Custom(CustomFault kind) when context.access.customFaults.isMaintenance(kind) ->
           new MaintenanceInjector(step, kind);
       default -> new StateInjector(step);

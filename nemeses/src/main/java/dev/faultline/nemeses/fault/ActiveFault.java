@@ -1,5 +1,7 @@
 package dev.faultline.nemeses.fault;
 
+import dev.faultline.nemeses.ClockState;
+import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
@@ -54,20 +56,16 @@ public record ActiveFault(
   }
 
   public List<String> disconnected() {
-    return targetsIfKind(StandardFault.DISCONNECT);
+    return fault.action().disconnectsTargets() ? targets : List.of();
   }
 
   public List<String> clockFaultNodes() {
-    return targetsIfKind(StandardFault.CLOCK);
+    return fault.action().clock().equals(ClockState.NORMAL) ? List.of() : targets;
   }
 
   /** Returns the nodes whose disks this fault affects. */
   public List<String> diskFaultNodes() {
-    return targetsIfKind(StandardFault.DISK);
-  }
-
-  private List<String> targetsIfKind(FaultKind kind) {
-    return fault.kind().equals(kind) ? targets : List.of();
+    return fault.action().disk().equals(DiskState.HEALTHY) ? List.of() : targets;
   }
 
   /**

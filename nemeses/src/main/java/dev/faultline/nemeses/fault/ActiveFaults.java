@@ -77,13 +77,13 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
 
   public ClockState clock(String node) {
     return faultsOn(node)
-        .map(fault -> fault.fault().clock())
+        .map(fault -> fault.fault().action().clock())
         .reduce(ClockState.NORMAL, ClockState::and);
   }
 
   public DiskState disk(String node) {
     return faultsOn(node)
-        .map(fault -> fault.fault().disk())
+        .map(fault -> fault.fault().action().disk())
         .reduce(DiskState.HEALTHY, DiskState::and);
   }
 

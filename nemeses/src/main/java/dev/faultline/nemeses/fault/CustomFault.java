@@ -1,11 +1,13 @@
 package dev.faultline.nemeses.fault;
 
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.fault.FaultAction.Custom;
 import dev.faultline.nemeses.fault.Variant.Target;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /**
@@ -46,5 +48,15 @@ public record CustomFault(String label) implements FaultKind {
   @Override
   public int minNodes(Variant variant) {
     return variant.minNodes();
+  }
+
+  @Override
+  public FaultAction action(Variant variant, FaultParameters parameters) {
+    return new Custom(this);
+  }
+
+  @Override
+  public FaultAction randomAction(Variant variant, RandomGenerator random) {
+    return new Custom(this);
   }
 }

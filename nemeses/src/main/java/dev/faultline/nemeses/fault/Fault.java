@@ -1,14 +1,10 @@
 package dev.faultline.nemeses.fault;
 
-import dev.faultline.nemeses.ClockState;
-import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.FaultAction.ArmFailpoint;
-import dev.faultline.nemeses.fault.FaultAction.DegradeDisk;
-import dev.faultline.nemeses.fault.FaultAction.SkewClock;
 import dev.faultline.nemeses.fault.Variant.FailpointShape;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +31,7 @@ public record Fault(FaultAction action, Variant variant, List<String> nodes, Str
 
   /** Creates a fault that has no parameters, and applies to the whole cluster. */
   public Fault(FaultKind kind, Variant variant, List<String> nodes) {
-    this(FaultAction.of(kind, variant), variant, nodes, "");
+    this(kind.action(variant, FaultParameters.NONE), variant, nodes, "");
   }
 
   /**
@@ -72,16 +68,6 @@ public record Fault(FaultAction action, Variant variant, List<String> nodes, Str
     return variant == Variant.Target.ALL && !target.isEmpty()
         ? kind().label() + ":" + target
         : spec().toString();
-  }
-
-  /** Returns the state of the disks that this fault affects. */
-  public DiskState disk() {
-    return action instanceof DegradeDisk disk ? disk.state() : DiskState.HEALTHY;
-  }
-
-  /** Returns the state of the clocks that this fault affects. */
-  public ClockState clock() {
-    return action instanceof SkewClock skew ? skew.clock() : ClockState.NORMAL;
   }
 
   /**

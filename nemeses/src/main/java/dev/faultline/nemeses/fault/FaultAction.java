@@ -1,6 +1,22 @@
 package dev.faultline.nemeses.fault;
 
 import static dev.faultline.nemeses.fault.FaultChecks.requirePositive;
+import static dev.faultline.nemeses.fault.FaultParameter.BYTES_PER_SECOND;
+import static dev.faultline.nemeses.fault.FaultParameter.CALL_NUMBER;
+import static dev.faultline.nemeses.fault.FaultParameter.CLOCK_OFFSET;
+import static dev.faultline.nemeses.fault.FaultParameter.CLOCK_RATE;
+import static dev.faultline.nemeses.fault.FaultParameter.JITTER;
+import static dev.faultline.nemeses.fault.FaultParameter.LATENCY;
+import static dev.faultline.nemeses.fault.FaultParameter.OPTIONAL;
+import static dev.faultline.nemeses.fault.FaultParameter.PERIOD;
+import static dev.faultline.nemeses.fault.FaultParameter.PIECE_BYTES;
+import static dev.faultline.nemeses.fault.FaultParameter.PIECE_DELAY;
+import static dev.faultline.nemeses.fault.FaultParameter.RESET_EVERY;
+import static dev.faultline.nemeses.fault.FaultParameter.SITE;
+import static dev.faultline.nemeses.fault.FaultParameter.SITE_CALL_NUMBER;
+import static dev.faultline.nemeses.fault.FaultParameter.STALL;
+import static dev.faultline.nemeses.fault.FaultParameter.STALL_PROBABILITY;
+import static dev.faultline.nemeses.fault.FaultParameter.TIMING;
 
 import dev.faultline.nemeses.CallFault;
 import dev.faultline.nemeses.ClockState;
@@ -9,9 +25,13 @@ import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.Variant.ClockShape;
 import dev.faultline.nemeses.fault.Variant.DiskShape;
+import dev.faultline.nemeses.fault.Variant.FailpointShape;
 import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
 
 /**
  * The effect of a fault on its targets, and its severity. Each action has only the parameters that
@@ -30,6 +50,21 @@ public sealed interface FaultAction {
     return LinkState.HEALTHY;
   }
 
+  /** Returns the state of the targets' clocks. */
+  default ClockState clock() {
+    return ClockState.NORMAL;
+  }
+
+  /** Returns the state of the targets' disks. */
+  default DiskState disk() {
+    return DiskState.HEALTHY;
+  }
+
+  /** Returns whether the targets are cut off from both peers and clients. */
+  default boolean disconnectsTargets() {
+    return false;
+  }
+
   /** Returns the condition into which the start of the fault brings its targets. */
   default NodeCondition condition() {
     return NodeCondition.RUNNING;
@@ -45,44 +80,24 @@ public sealed interface FaultAction {
     return killsTargets();
   }
 
+  /** Returns whether the action can lead to a restart of a target, even if it does not always. */
+  default boolean mayRestartTargets() {
+    return restartsTargets() || condition() == NodeCondition.ABSENT || disk().returnsErrors();
+  }
+
   /** Returns a phrase for users about the parameters; may be empty. */
   default String description() {
     return "";
   }
 
-  /**
-   * Returns the action of a kind and variant that have no parameters.
-   *
-   * @throws PlanException if they need parameters
-   */
-  static FaultAction of(FaultKind kind, Variant variant) {
-    return switch (kind) {
-      case StandardFault.PARTITION ->
-          new Partition(
-              variant instanceof PartitionShape shape ? shape.linkState() : LinkState.CUT);
-      case StandardFault.KILL -> new Halt(kind, NodeCondition.DOWN);
-      case StandardFault.PAUSE -> new Halt(kind, NodeCondition.PAUSED);
-      case StandardFault.MEMBER -> new Halt(kind, NodeCondition.ABSENT);
-      case StandardFault.UPGRADE, StandardFault.CORRUPT -> new ChangeAndRestart(kind);
-      case StandardFault.DISCONNECT -> new Disconnect();
-      case StandardFault.DISK -> new DegradeDisk((DiskShape) variant, Duration.ZERO);
-      case CustomFault custom -> new Custom(custom);
-      case StandardFault.FAILPOINT ->
-          throw new PlanException(
-              "a failpoint needs a call site",
-              "Use an option such as --failpoint 'crash after fsync', or 'site' in a plan.");
-      case StandardFault.SLOW,
-          StandardFault.LOSSY,
-          StandardFault.RESET,
-          StandardFault.BANDWIDTH,
-          StandardFault.SLICE,
-          StandardFault.CLOCK,
-          StandardFault.LOST_REPLY,
-          StandardFault.FAILED_CALL,
-          StandardFault.SLOW_CALL,
-          StandardFault.CALL_CRASH ->
-          throw new PlanException(kind.label() + " needs parameters", "Give them in a plan.");
-    };
+  /** Returns the values from which {@link FaultKind#action} creates this action again. */
+  default FaultParameters parameters() {
+    return FaultParameters.NONE;
+  }
+
+  /** Returns this action with the parameters that a generated plan draws after the targets. */
+  default FaultAction afterTargetsChosen(RandomGenerator random) {
+    return this;
   }
 
   /** Keeps nodes down, paused or out of the membership. */
@@ -114,6 +129,11 @@ public sealed interface FaultAction {
     }
 
     @Override
+    public boolean disconnectsTargets() {
+      return true;
+    }
+
+    @Override
     public Symptom symptom() {
       return new Symptom.Unreachable();
     }
@@ -121,6 +141,11 @@ public sealed interface FaultAction {
 
   /** Cuts or delays the links that the fault's variant selects. */
   record Partition(LinkState linkState) implements FaultAction {
+    static Partition of(Variant variant) {
+      return new Partition(
+          variant instanceof PartitionShape shape ? shape.linkState() : LinkState.CUT);
+    }
+
     @Override
     public FaultKind kind() {
       return StandardFault.PARTITION;
@@ -140,6 +165,21 @@ public sealed interface FaultAction {
         throw new PlanException(
             "jitter must be between 0 and the latency", "Choose a smaller jitter.");
       }
+    }
+
+    /** Ranges from the latency of a busy network to one that delays every round of messages. */
+    static Delay random(RandomGenerator random) {
+      int millis = 20 * (1 + random.nextInt(15));
+      return new Delay(Duration.ofMillis(millis), Duration.ofMillis(millis / 2));
+    }
+
+    static Delay read(FaultParameters values) {
+      return new Delay(values.getDuration(LATENCY), values.getDuration(JITTER));
+    }
+
+    @Override
+    public FaultParameters parameters() {
+      return FaultParameters.of(LATENCY, latency).with(JITTER, jitter);
     }
 
     @Override
@@ -175,6 +215,28 @@ public sealed interface FaultAction {
       }
     }
 
+    /** Linux retransmits after at least 200 ms, and doubles the timeout each time. */
+    static DropPackets random(RandomGenerator random) {
+      Duration stall = Duration.ofMillis(200L * (1 + random.nextInt(5)));
+      double probability = (5 + random.nextInt(26)) / 100.0;
+      Duration resetEvery = Duration.ofMillis(500L * (2 + random.nextInt(7)));
+      return new DropPackets(probability, stall, resetEvery);
+    }
+
+    static DropPackets read(FaultParameters values) {
+      return new DropPackets(
+          values.getDouble(STALL_PROBABILITY),
+          values.getDuration(STALL),
+          values.getDuration(RESET_EVERY));
+    }
+
+    @Override
+    public FaultParameters parameters() {
+      return FaultParameters.of(STALL_PROBABILITY, probability)
+          .with(STALL, stall)
+          .with(RESET_EVERY, resetEvery);
+    }
+
     @Override
     public FaultKind kind() {
       return StandardFault.LOSSY;
@@ -195,6 +257,19 @@ public sealed interface FaultAction {
   record Reset(Duration every) implements FaultAction {
     public Reset {
       requirePositive("resetEvery", every);
+    }
+
+    static Reset random(RandomGenerator random) {
+      return new Reset(Duration.ofMillis(250L * (3 + random.nextInt(6))));
+    }
+
+    static Reset read(FaultParameters values) {
+      return new Reset(values.getDuration(RESET_EVERY));
+    }
+
+    @Override
+    public FaultParameters parameters() {
+      return FaultParameters.of(RESET_EVERY, every);
     }
 
     @Override
@@ -218,6 +293,20 @@ public sealed interface FaultAction {
     public Throttle {
       // Proxies support no lower rate, and a probe cannot detect a higher limit.
       requireInRange("bytesPerSecond", bytesPerSecond, 1_000, 5_000_000);
+    }
+
+    /** Ranges from a bandwidth that heartbeats saturate to one that a modest load saturates. */
+    static Throttle random(RandomGenerator random) {
+      return new Throttle(4_000L * (1 + random.nextInt(16)));
+    }
+
+    static Throttle read(FaultParameters values) {
+      return new Throttle(values.getLong(BYTES_PER_SECOND));
+    }
+
+    @Override
+    public FaultParameters parameters() {
+      return FaultParameters.of(BYTES_PER_SECOND, bytesPerSecond);
     }
 
     @Override
@@ -244,6 +333,19 @@ public sealed interface FaultAction {
       requireInRange("pieceDelay in microseconds", pieceDelay.toNanos() / 1000, 100, 100_000);
     }
 
+    static Fragment random(RandomGenerator random) {
+      return new Fragment(32 << random.nextInt(4), Duration.ofMillis(1L + random.nextInt(10)));
+    }
+
+    static Fragment read(FaultParameters values) {
+      return new Fragment(values.getInt(PIECE_BYTES), values.getDuration(PIECE_DELAY));
+    }
+
+    @Override
+    public FaultParameters parameters() {
+      return FaultParameters.of(PIECE_BYTES, pieceBytes).with(PIECE_DELAY, pieceDelay);
+    }
+
     @Override
     public FaultKind kind() {
       return StandardFault.SLICE;
@@ -265,8 +367,44 @@ public sealed interface FaultAction {
 
   /** Skews clocks. Properties of {@code clock} that do not apply to the shape are discarded. */
   record SkewClock(ClockShape shape, ClockState clock) implements FaultAction {
+    /** Clock rates, from a badly drifting clock to speeds beyond any working machine. */
+    private static final List<Double> CLOCK_RATES = List.of(0.5, 0.7, 0.9, 1.1, 1.5, 2.0);
+
+    /**
+     * Strobe periods, chosen not to resonate with the interval at which the harness reads the
+     * clocks.
+     */
+    private static final List<Integer> PERIODS_MILLIS = List.of(13, 70, 130, 310, 710);
+
     public SkewClock {
       clock = FaultChecks.validateClock(shape, clock);
+    }
+
+    /** The offset is positive or negative, and log-uniform between 100 ms and almost five days. */
+    static SkewClock random(FaultKind kind, Variant variant, RandomGenerator random) {
+      Duration offset = Duration.ofMillis(Math.round(100 * Math.pow(2, random.nextDouble(22))));
+      return new SkewClock(
+          (ClockShape) variant,
+          new ClockState(
+              random.nextBoolean() ? offset : offset.negated(),
+              Duration.ofMillis(pick(PERIODS_MILLIS, random)),
+              pick(CLOCK_RATES, random)));
+    }
+
+    static SkewClock read(FaultKind kind, Variant variant, FaultParameters values) {
+      return new SkewClock(
+          (ClockShape) variant,
+          new ClockState(
+              values.getDuration(CLOCK_OFFSET),
+              values.getDuration(PERIOD),
+              values.getDouble(CLOCK_RATE)));
+    }
+
+    @Override
+    public FaultParameters parameters() {
+      return FaultParameters.of(CLOCK_OFFSET, clock.ahead())
+          .with(PERIOD, clock.period())
+          .with(CLOCK_RATE, clock.rate());
     }
 
     @Override
@@ -301,8 +439,23 @@ public sealed interface FaultAction {
       }
     }
 
-    DiskState state() {
+    @Override
+    public DiskState disk() {
       return shape.diskState(syncDelay);
+    }
+
+    /** Ranges from the latency of a busy disk to that of a failing one. */
+    static DegradeDisk random(FaultKind kind, Variant variant, RandomGenerator random) {
+      return new DegradeDisk((DiskShape) variant, Duration.ofMillis(20L << random.nextInt(7)));
+    }
+
+    static DegradeDisk read(FaultKind kind, Variant variant, FaultParameters values) {
+      return new DegradeDisk((DiskShape) variant, values.getDuration(LATENCY));
+    }
+
+    @Override
+    public FaultParameters parameters() {
+      return FaultParameters.of(LATENCY, syncDelay);
     }
 
     @Override
@@ -317,7 +470,7 @@ public sealed interface FaultAction {
 
     @Override
     public Symptom symptom() {
-      return new Symptom.DiskFault(state());
+      return new Symptom.DiskFault(disk());
     }
 
     @Override
@@ -333,6 +486,9 @@ public sealed interface FaultAction {
    * @param delay how long a slow call is held back; discarded for other kinds
    */
   record HitCall(FaultKind kind, int exchange, Duration delay) implements FaultAction {
+    /** The calls that a call fault hits. Most transactions take only a few. */
+    private static final List<Integer> CALL_NUMBERS = List.of(1, 1, 2, 2, 3, 3, 4, 4, 5, 6, 7, 8);
+
     public HitCall {
       if (kind == StandardFault.SLOW_CALL) {
         requirePositive("latency", delay);
@@ -340,6 +496,26 @@ public sealed interface FaultAction {
         delay = Duration.ZERO;
       }
       requireInRange("exchange", exchange, 1, 1_000_000);
+    }
+
+    /** A slow call exceeds the timeouts and leases that applications commonly use. */
+    static HitCall random(FaultKind kind, Variant variant, RandomGenerator random) {
+      long millis = kind == StandardFault.SLOW_CALL ? 200L << random.nextInt(6) : 0;
+      return new HitCall(kind, 1, Duration.ofMillis(millis));
+    }
+
+    @Override
+    public FaultAction afterTargetsChosen(RandomGenerator random) {
+      return new HitCall(kind, pick(CALL_NUMBERS, random), delay);
+    }
+
+    static HitCall read(FaultKind kind, Variant variant, FaultParameters values) {
+      return new HitCall(kind, values.getInt(CALL_NUMBER), values.getDuration(LATENCY));
+    }
+
+    @Override
+    public FaultParameters parameters() {
+      return FaultParameters.of(CALL_NUMBER, exchange).with(LATENCY, delay);
     }
 
     /** Returns the fault to arm on the links. */
@@ -373,6 +549,32 @@ public sealed interface FaultAction {
 
   /** Acts once, at a system call. */
   record ArmFailpoint(Failpoint failpoint) implements FaultAction {
+    /** Always throws, because call sites are not known before the program runs. */
+    @SuppressWarnings("DoNotCallSuggester") // The exception is the answer to --faults failpoint.
+    static ArmFailpoint random(FaultKind kind, Variant variant, RandomGenerator random) {
+      throw new PlanException(
+          "a failpoint needs a call site",
+          "Use an option such as --failpoint 'crash after fsync', or 'site' in a plan.");
+    }
+
+    static ArmFailpoint read(FaultKind kind, Variant variant, FaultParameters values) {
+      return new ArmFailpoint(
+          new Failpoint(
+              ((FailpointShape) variant).action(),
+              Failpoint.Timing.parse(values.requireText(TIMING)),
+              SitePattern.parse(values.requireText(SITE)),
+              values.getInt(SITE_CALL_NUMBER),
+              values.getBoolean(OPTIONAL)));
+    }
+
+    @Override
+    public FaultParameters parameters() {
+      return FaultParameters.of(TIMING, failpoint.timing().label())
+          .with(SITE, failpoint.site().toString())
+          .with(SITE_CALL_NUMBER, failpoint.call())
+          .with(OPTIONAL, failpoint.isOptional());
+    }
+
     @Override
     public FaultKind kind() {
       return StandardFault.FAILPOINT;
@@ -405,6 +607,11 @@ public sealed interface FaultAction {
     public Symptom symptom() {
       return new Symptom.Custom(kind);
     }
+
+    @Override
+    public boolean mayRestartTargets() {
+      return true;
+    }
   }
 
   private static String format(Duration time) {
@@ -420,5 +627,9 @@ public sealed interface FaultAction {
           "%s must be between %s and %s, but is %s".formatted(parameter, min, max, number),
           "Choose a number in that range.");
     }
+  }
+
+  private static <T> T pick(List<T> choices, RandomGenerator random) {
+    return choices.get(random.nextInt(choices.size()));
   }
 }

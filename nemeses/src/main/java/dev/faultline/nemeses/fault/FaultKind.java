@@ -1,9 +1,11 @@
 package dev.faultline.nemeses.fault;
 
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.PlanException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 
 /**
  * A kind of fault, as named in {@code --faults}: a built-in {@link StandardFault}, or a custom
@@ -42,6 +44,21 @@ public sealed interface FaultKind permits StandardFault, CustomFault {
 
   /** Returns the minimum cluster size for which a variant of this kind is meaningful. */
   int minNodes(Variant variant);
+
+  /**
+   * Returns the action of a variant. Parameters that do not apply to it are ignored.
+   *
+   * @throws PlanException if a parameter is missing or out of range
+   */
+  FaultAction action(Variant variant, FaultParameters parameters);
+
+  /** Returns the action of a variant, with a random severity. */
+  FaultAction randomAction(Variant variant, RandomGenerator random);
+
+  /** Returns whether this kind cuts or degrades links between nodes. */
+  default boolean affectsLinks() {
+    return false;
+  }
 
   /**
    * Returns whether this kind hits a single call on its links; see {@link

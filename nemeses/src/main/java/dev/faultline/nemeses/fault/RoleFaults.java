@@ -27,7 +27,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
     boolean isSingle = scope.nodes().size() == 1;
     SupportedFaults scoped = restrictedTo(scope);
     List<Variant> variants = new ArrayList<>();
-    if (!affectsLinks(kind)) {
+    if (!kind.affectsLinks()) {
       if (scope.peers().isEmpty() && isAvailable(kind, role)) {
         for (Variant variant : scoped.variants(kind)) {
           List<String> supportingRoles = rolesSupporting(kind, variant);
@@ -68,10 +68,6 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
     boolean meansAll =
         scope.nodes().size() == 1 || (!spec.target().isEmpty() && !scope.peers().isEmpty());
     return meansAll && variants.contains(Target.ALL) ? List.of(Target.ALL) : variants;
-  }
-
-  private static boolean affectsLinks(FaultKind kind) {
-    return kind == StandardFault.PARTITION || kind.isNetworkFault();
   }
 
   private boolean isAvailable(FaultKind kind, Role role) {
@@ -129,7 +125,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
     }
     List<String> targets = new ArrayList<>();
     roles.named().stream()
-        .filter(role -> !affectsLinks(kind) || role.hasPeers())
+        .filter(role -> !kind.affectsLinks() || role.hasPeers())
         .forEach(role -> targets.add(role.name()));
     targets.addAll(FaultScope.connections(roles));
     return targets.stream()
@@ -154,7 +150,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
                   .collect(Collectors.joining(", "))
               + ".");
     }
-    if (!affectsLinks(kind) && !scope.peers().isEmpty()) {
+    if (!kind.affectsLinks() && !scope.peers().isEmpty()) {
       throw new PlanException(
           "%s names a link, but %s affects nodes".formatted(spec, kind.label()),
           "Name a role or a node, as in %s:%s.".formatted(kind.label(), scope.role().name()));
@@ -167,7 +163,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
           "the role '%s' does not support %s".formatted(scope.role().name(), spec),
           "Declare the role's 'clock', or choose another target.");
     }
-    if (!affectsLinks(kind)) {
+    if (!kind.affectsLinks()) {
       throw new PlanException(
           "%s is not possible for %s".formatted(spec, describe(scope)),
           "Choose another target, or remove this fault.");

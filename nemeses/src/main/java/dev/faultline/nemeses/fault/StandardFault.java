@@ -1,6 +1,20 @@
 package dev.faultline.nemeses.fault;
 
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.nemeses.fault.FaultAction.ArmFailpoint;
+import dev.faultline.nemeses.fault.FaultAction.ChangeAndRestart;
+import dev.faultline.nemeses.fault.FaultAction.DegradeDisk;
+import dev.faultline.nemeses.fault.FaultAction.Delay;
+import dev.faultline.nemeses.fault.FaultAction.Disconnect;
+import dev.faultline.nemeses.fault.FaultAction.DropPackets;
+import dev.faultline.nemeses.fault.FaultAction.Fragment;
+import dev.faultline.nemeses.fault.FaultAction.Halt;
+import dev.faultline.nemeses.fault.FaultAction.HitCall;
+import dev.faultline.nemeses.fault.FaultAction.Partition;
+import dev.faultline.nemeses.fault.FaultAction.Reset;
+import dev.faultline.nemeses.fault.FaultAction.SkewClock;
+import dev.faultline.nemeses.fault.FaultAction.Throttle;
 import dev.faultline.nemeses.fault.Variant.ClockShape;
 import dev.faultline.nemeses.fault.Variant.CorruptionShape;
 import dev.faultline.nemeses.fault.Variant.DiskShape;
@@ -11,89 +25,119 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 
-/** The built-in kinds of fault. */
-@SuppressWarnings("ImmutableEnumChecker") // The list is constant.
+/** The built-in kinds of fault. See docs/extending.md for how to add one. */
+@SuppressWarnings("ImmutableEnumChecker") // The list and the factory are immutable.
 public enum StandardFault implements FaultKind {
   PARTITION(
-      Capability.CUT, "Partition the network between nodes.", List.of(PartitionShape.values())),
+      Capability.CUT,
+      "Partition the network between nodes.",
+      List.of(PartitionShape.values()),
+      ActionFactory.fixed((kind, variant) -> Partition.of(variant))),
   KILL(
       Capability.KILL,
       "Crash nodes with SIGKILL, then restart them with their data.",
-      List.of(Target.values())),
+      List.of(Target.values()),
+      ActionFactory.fixed((kind, variant) -> new Halt(kind, NodeCondition.DOWN))),
   PAUSE(
       Capability.PAUSE,
       "Suspend nodes with SIGSTOP, then resume them with SIGCONT.",
-      List.of(Target.values())),
+      List.of(Target.values()),
+      ActionFactory.fixed((kind, variant) -> new Halt(kind, NodeCondition.PAUSED))),
   SLOW(
       Capability.SLOW,
       "Add 20 to 300 ms of latency, with jitter, between nodes.",
-      Target.LINK_VARIANTS),
+      Target.LINK_VARIANTS,
+      ActionFactory.of(Delay::random, Delay::read)),
   LOSSY(
       Capability.LOSSY,
       "Drop 5 to 30% of the packets between nodes. A TCP proxy cannot drop packets, so it imitates retransmission stalls and occasional resets.",
-      Target.LINK_VARIANTS),
+      Target.LINK_VARIANTS,
+      ActionFactory.of(DropPackets::random, DropPackets::read)),
   RESET(
       Capability.RESET,
       "Reset the connections between nodes every 0.75 to 2 s.",
-      Target.LINK_VARIANTS),
+      Target.LINK_VARIANTS,
+      ActionFactory.of(Reset::random, Reset::read)),
   BANDWIDTH(
       Capability.BANDWIDTH,
       "Limit links between nodes to between 4 and 64 kB/s.",
-      Target.LINK_VARIANTS),
+      Target.LINK_VARIANTS,
+      ActionFactory.of(Throttle::random, Throttle::read)),
   SLICE(
       Capability.SLICE,
       "Deliver data between nodes in fragments of 32 to 256 bytes, with a pause after each.",
-      Target.LINK_VARIANTS),
+      Target.LINK_VARIANTS,
+      ActionFactory.of(Fragment::random, Fragment::read)),
   DISCONNECT(
       Capability.DISCONNECT,
       "Disconnect running nodes from both peers and clients.",
-      List.of(Target.values())),
-  CLOCK(Capability.CLOCK_RATE, "Skew the clocks of some nodes.", List.of(ClockShape.values())),
+      List.of(Target.values()),
+      ActionFactory.fixed((kind, variant) -> new Disconnect())),
+  CLOCK(
+      Capability.CLOCK_RATE,
+      "Skew the clocks of some nodes.",
+      List.of(ClockShape.values()),
+      new ActionFactory(SkewClock::random, SkewClock::read)),
   MEMBER(
       Capability.MEMBERS,
       "Remove nodes from the cluster, then add them back as new members with empty disks.",
-      List.of(Target.ONE, Target.MINORITY, Target.LEADER)),
+      List.of(Target.ONE, Target.MINORITY, Target.LEADER),
+      ActionFactory.fixed((kind, variant) -> new Halt(kind, NodeCondition.ABSENT))),
   DISK(
       Capability.DISK,
       "Make the disks of some nodes slow, full or faulty.",
-      List.of(DiskShape.values())),
+      List.of(DiskShape.values()),
+      new ActionFactory(DegradeDisk::random, DegradeDisk::read)),
   UPGRADE(
       Capability.UPGRADE,
       "Restart the nodes one by one on the version given by --upgrade-to.",
-      List.of(UpgradeShape.values())),
+      List.of(UpgradeShape.values()),
+      ActionFactory.fixed((kind, variant) -> new ChangeAndRestart(kind))),
   CORRUPT(
       Capability.CORRUPT,
       "Kill a node, damage one of its data files, and restart it. Affects the same minority of nodes throughout a run.",
-      List.of(CorruptionShape.values())),
+      List.of(CorruptionShape.values()),
+      ActionFactory.fixed((kind, variant) -> new ChangeAndRestart(kind))),
   LOST_REPLY(
       Capability.CALLS,
       "Deliver one request between nodes, but drop its reply and reset the connection.",
-      Target.LINK_VARIANTS),
+      Target.LINK_VARIANTS,
+      new ActionFactory(HitCall::random, HitCall::read)),
   FAILED_CALL(
       Capability.CALLS,
       "Drop one request between nodes, and reset its connection.",
-      Target.LINK_VARIANTS),
+      Target.LINK_VARIANTS,
+      new ActionFactory(HitCall::random, HitCall::read)),
   SLOW_CALL(
-      Capability.CALLS, "Delay one request between nodes by 0.2 to 6.4 s.", Target.LINK_VARIANTS),
+      Capability.CALLS,
+      "Delay one request between nodes by 0.2 to 6.4 s.",
+      Target.LINK_VARIANTS,
+      new ActionFactory(HitCall::random, HitCall::read)),
   CALL_CRASH(
       Capability.CALLS,
       "Kill a node between two of its outgoing calls, then restart it with its data.",
-      Target.LINK_VARIANTS),
+      Target.LINK_VARIANTS,
+      new ActionFactory(HitCall::random, HitCall::read)),
   FAILPOINT(
       Capability.FAILPOINTS,
       "Act once, at a system call of a simulated program. Set by --failpoint, not by --faults.",
-      List.of(FailpointShape.values()));
+      List.of(FailpointShape.values()),
+      new ActionFactory(ArmFailpoint::random, ArmFailpoint::read));
 
   private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
   private final Capability capability;
   private final String description;
   private final List<Variant> variants;
+  private final ActionFactory actions;
 
-  StandardFault(Capability capability, String description, List<Variant> variants) {
+  StandardFault(
+      Capability capability, String description, List<Variant> variants, ActionFactory actions) {
     this.capability = capability;
     this.description = description;
     this.variants = variants;
+    this.actions = actions;
   }
 
   @Override
@@ -214,7 +258,22 @@ public enum StandardFault implements FaultKind {
 
   @Override
   public int minNodes(Variant variant) {
-    boolean needsOthers = isNetworkFault() || this == PARTITION || this == MEMBER;
+    boolean needsOthers = affectsLinks() || this == MEMBER;
     return Math.max(needsOthers ? 2 : 1, variant.minNodes());
+  }
+
+  @Override
+  public boolean affectsLinks() {
+    return this == PARTITION || isNetworkFault();
+  }
+
+  @Override
+  public FaultAction action(Variant variant, FaultParameters parameters) {
+    return actions.reader().create(this, variant, parameters);
+  }
+
+  @Override
+  public FaultAction randomAction(Variant variant, RandomGenerator random) {
+    return actions.generator().create(this, variant, random);
   }
 }

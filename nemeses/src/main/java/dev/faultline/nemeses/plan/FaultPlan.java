@@ -1,6 +1,7 @@
 package dev.faultline.nemeses.plan;
 
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
@@ -57,7 +58,7 @@ public record FaultPlan(List<FaultStep> steps) {
 
   /** Returns whether a step may make a node's calls fail with ENOSPC. */
   public boolean mayFillDisks() {
-    return kinds().contains(StandardFault.DISK)
+    return steps.stream().anyMatch(step -> !step.fault().action().disk().equals(DiskState.HEALTHY))
         || steps.stream()
             .map(step -> step.fault().failpoint())
             .anyMatch(failpoint -> failpoint != null && failpoint.failsWithFullDisk());

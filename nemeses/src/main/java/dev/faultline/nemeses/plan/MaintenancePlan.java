@@ -2,6 +2,7 @@ package dev.faultline.nemeses.plan;
 
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultGenerator;
@@ -39,7 +40,7 @@ public final class MaintenancePlan {
       new Failpoint(
           Failpoint.Action.STALL,
           Failpoint.Timing.BEFORE,
-          SitePattern.parse("rename"),
+          SitePattern.any(SiteCall.RENAME),
           1,
           /* isOptional= */ true);
 

@@ -3,9 +3,14 @@ package dev.faultline.nemeses.plan;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.fault.FaultParameter;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -13,6 +18,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
@@ -79,14 +85,7 @@ public final class PlanJson {
           Objects.requireNonNullElse(e.getKnownPropertyIds(), List.of()).stream()
               .map(String::valueOf)
               .toList();
-      String hint = NearestName.hint(e.getPropertyName(), known);
-      throw new PlanException(
-          errorPrefix(source, location(json, e))
-              + "unknown key '"
-              + e.getPropertyName()
-              + "'"
-              + hint,
-          "Valid keys: " + String.join(", ", known) + ".");
+      throw unknownKey(errorPrefix(source, location(json, pointer(e))), e.getPropertyName(), known);
     } catch (JacksonException e) {
       throw new PlanException(
           errorPrefix(source, e.getLocation()) + e.getOriginalMessage(),
@@ -99,15 +98,55 @@ public final class PlanJson {
           "If it was written by a newer release, use that release.");
     }
     List<FaultStep> steps = new ArrayList<>();
+    JsonNode stepNodes = MAPPER.readTree(json).path("steps");
     for (@Nullable SerializedStep step :
         Objects.requireNonNullElse(serialized.steps(), List.<@Nullable SerializedStep>of())) {
       String stepLocation = source + ": step " + (steps.size() + 1);
       if (step == null) {
         throw new PlanException(stepLocation + " is null", "Remove it.");
       }
-      steps.add(step.step(stepLocation));
+      String pointer = "/steps/" + steps.size() + "/";
+      Function<String, String> keyPrefix =
+          key -> errorPrefix(source, location(json, pointer + key));
+      // Jackson accepts any key in a step, because it collects the parameters in a map.
+      for (String key : stepNodes.path(steps.size()).propertyNames()) {
+        if (!SerializedStep.KEYS.contains(key)) {
+          throw unknownKey(keyPrefix.apply(key), key, SerializedStep.KEYS);
+        }
+      }
+      steps.add(step.step(stepLocation, parameters(step, keyPrefix)));
     }
     return new FaultPlan(steps);
+  }
+
+  /**
+   * Checks the JSON types of a step's parameters.
+   *
+   * @param errorPrefix returns the location of a key, as the beginning of a message
+   */
+  private static Map<FaultParameter, Object> parameters(
+      SerializedStep step, Function<String, String> errorPrefix) {
+    Map<FaultParameter, Object> values = new EnumMap<>(FaultParameter.class);
+    step.parameters()
+        .forEach((key, value) -> {
+          FaultParameter parameter = FaultParameter.fromKey(key).orElseThrow();
+          Class<?> type = parameter.type() == Duration.class ? String.class : parameter.type();
+          try {
+            if (value != null) {
+              values.put(parameter, MAPPER.convertValue(value, type));
+            }
+          } catch (JacksonException e) {
+            throw new PlanException(
+                errorPrefix.apply(key) + e.getOriginalMessage(), "Correct '" + key + "'.");
+          }
+        });
+    return values;
+  }
+
+  private static PlanException unknownKey(String prefix, String key, List<String> known) {
+    return new PlanException(
+        prefix + "unknown key '" + key + "'" + NearestName.hint(key, known),
+        "Valid keys: " + String.join(", ", known) + ".");
   }
 
   private static String errorPrefix(String source, @Nullable TokenStreamLocation location) {
@@ -116,17 +155,20 @@ public final class PlanJson {
         : source + ":" + location.getLineNr() + ":" + location.getColumnNr() + ": ";
   }
 
-  /**
-   * Finds the position of an unknown key. Jackson knows its path but not its position, because it
-   * buffers properties until a record is complete.
-   */
-  private static @Nullable TokenStreamLocation location(
-      String json, UnrecognizedPropertyException e) {
+  private static String pointer(UnrecognizedPropertyException e) {
     StringBuilder pointer = new StringBuilder();
     for (JacksonException.Reference step : e.getPath()) {
       Object name = step.getPropertyName() == null ? step.getIndex() : step.getPropertyName();
       pointer.append('/').append(name);
     }
+    return pointer.toString();
+  }
+
+  /**
+   * Finds the position of the key at a JSON pointer. Jackson does not know it, because it buffers
+   * properties until a record is complete.
+   */
+  private static @Nullable TokenStreamLocation location(String json, String pointer) {
     try (JsonParser parser = MAPPER.createParser(json)) {
       while (parser.nextToken() != null) {
         if (parser.currentToken() == JsonToken.PROPERTY_NAME

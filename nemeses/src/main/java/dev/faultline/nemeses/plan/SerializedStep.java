@@ -1,38 +1,33 @@
 package dev.faultline.nemeses.plan;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.faultline.nemeses.ClockState;
-import dev.faultline.nemeses.Failpoint;
-import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
-import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultAction;
-import dev.faultline.nemeses.fault.FaultAction.ArmFailpoint;
-import dev.faultline.nemeses.fault.FaultAction.DegradeDisk;
-import dev.faultline.nemeses.fault.FaultAction.Delay;
-import dev.faultline.nemeses.fault.FaultAction.DropPackets;
-import dev.faultline.nemeses.fault.FaultAction.Fragment;
-import dev.faultline.nemeses.fault.FaultAction.HitCall;
-import dev.faultline.nemeses.fault.FaultAction.Reset;
-import dev.faultline.nemeses.fault.FaultAction.SkewClock;
-import dev.faultline.nemeses.fault.FaultAction.Throttle;
 import dev.faultline.nemeses.fault.FaultKind;
+import dev.faultline.nemeses.fault.FaultParameter;
+import dev.faultline.nemeses.fault.FaultParameters;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant;
-import dev.faultline.nemeses.fault.Variant.ClockShape;
-import dev.faultline.nemeses.fault.Variant.DiskShape;
-import dev.faultline.nemeses.fault.Variant.FailpointShape;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON representation of a step. Properties that do not apply to its fault are absent. */
+/**
+ * The JSON representation of a step.
+ *
+ * @param parameters all other members of the step, which should be {@link FaultParameter}s
+ */
 record SerializedStep(
     @Nullable String id,
     @Nullable String at,
@@ -41,22 +36,20 @@ record SerializedStep(
     @Nullable String until,
     @Nullable String fault,
     @Nullable List<String> nodes,
-    @Nullable String latency,
-    @Nullable String jitter,
-    @Nullable Double stallProbability,
-    @Nullable String stall,
-    @Nullable String resetEvery,
-    @Nullable Long bytesPerSecond,
-    @Nullable Integer pieceBytes,
-    @Nullable String pieceDelay,
-    @Nullable String ahead,
-    @Nullable String period,
-    @Nullable Double rate,
-    @Nullable Integer exchange,
-    @Nullable String timing,
-    @Nullable String site,
-    @Nullable Integer call,
-    @Nullable Boolean optional) {
+    @JsonAnySetter @JsonAnyGetter Map<String, @Nullable Object> parameters) {
+  /** The keys that a step may have. */
+  static final List<String> KEYS =
+      Stream.concat(
+              Stream.of("id", "at", "after", "for", "until", "fault", "nodes"),
+              Stream.of(FaultParameter.values()).map(FaultParameter::key))
+          .toList();
+
+  private static final List<FaultParameter> FAILPOINT_PARAMETERS =
+      List.of(
+          FaultParameter.TIMING,
+          FaultParameter.SITE,
+          FaultParameter.SITE_CALL_NUMBER,
+          FaultParameter.OPTIONAL);
 
   private static final List<String> EVENTS =
       List.of("leader-changed", "fault-started", "fault-stopped", "node-restarted");
@@ -77,9 +70,7 @@ record SerializedStep(
       case Trigger.After(Trigger.Event event, Duration delay) ->
           after = serializeTrigger(event, delay);
     }
-    LinkState links = fault.action().linkState();
-    ClockState clocks = fault.clock();
-    Failpoint failpoint = fault.failpoint();
+
     return new SerializedStep(
         step.id(),
         at,
@@ -88,28 +79,22 @@ record SerializedStep(
         step.until().map(EndCondition::toString).orElse(null),
         fault.name(),
         fault.nodes().isEmpty() ? null : fault.nodes(),
-        formatOrNull(latencyOf(fault.action())),
-        formatOrNull(links.jitter()),
-        links.stallProbability() == 0 ? null : links.stallProbability(),
-        formatOrNull(links.stall()),
-        formatOrNull(links.resetEvery()),
-        links.bytesPerSecond() == 0 ? null : links.bytesPerSecond(),
-        links.pieceBytes() == 0 ? null : links.pieceBytes(),
-        formatOrNull(links.pieceDelay()),
-        clocks.ahead().isNegative()
-            ? "-" + formatOrNull(clocks.ahead().negated())
-            : formatOrNull(clocks.ahead()),
-        formatOrNull(clocks.period()),
-        clocks.rate() == 1 ? null : clocks.rate(),
-        fault.action() instanceof HitCall hit ? hit.exchange() : null,
-        failpoint == null ? null : failpoint.timing().label(),
-        failpoint == null ? null : failpoint.site().toString(),
-        failpoint == null || failpoint.call() == 1 ? null : failpoint.call(),
-        (failpoint == null || !failpoint.isOptional()) ? null : true);
+        serialize(fault.action().parameters()));
   }
 
-  private static @Nullable String formatOrNull(Duration duration) {
-    return duration.isZero() ? null : HumanDuration.format(duration);
+  private static Map<String, @Nullable Object> serialize(FaultParameters values) {
+    Map<String, @Nullable Object> members = new LinkedHashMap<>();
+    for (FaultParameter parameter : FaultParameter.values()) {
+      Object value = values.get(parameter);
+      if (!value.equals(parameter.defaultValue())) {
+        members.put(
+            parameter.key(),
+            value instanceof Duration time
+                ? (time.isNegative() ? "-" : "") + HumanDuration.format(time.abs())
+                : value);
+      }
+    }
+    return members;
   }
 
   private static SerializedTrigger serializeTrigger(Trigger.Event event, Duration delay) {
@@ -129,9 +114,11 @@ record SerializedStep(
   /**
    * Converts this representation to a step.
    *
+   * @param values the parameters, each with a value of its type, except that durations are still
+   *     text
    * @throws PlanException if it is invalid
    */
-  FaultStep step(String location) {
+  FaultStep step(String location, Map<FaultParameter, Object> values) {
     String name = required(id, "id", location);
     String namedLocation = location + " ('" + name + "')";
     try {
@@ -139,7 +126,7 @@ record SerializedStep(
           name,
           trigger(),
           HumanDuration.parse(required(length, "for", namedLocation)),
-          fault(namedLocation),
+          fault(namedLocation, parseDurations(values)),
           Optional.ofNullable(until).map(EndCondition::parse));
     } catch (PlanException e) {
       String message = String.valueOf(e.getMessage());
@@ -149,7 +136,7 @@ record SerializedStep(
     }
   }
 
-  private Fault fault(String location) {
+  private Fault fault(String location, FaultParameters given) {
     FaultSpec spec = FaultSpec.parse(required(fault, "fault", location));
     Optional<Variant> variant = spec.variant().or(() -> impliedVariant(spec));
     if (variant.isEmpty()) {
@@ -160,62 +147,12 @@ record SerializedStep(
     List<String> targetNodes = Objects.requireNonNullElse(nodes, List.of());
     // Without its parameter, the name of a call fault can only be that of a custom fault.
     FaultKind kind =
-        spec.kind().isCallFault() && exchange == null
+        spec.kind().isCallFault() && !given.contains(FaultParameter.CALL_NUMBER)
             ? new CustomFault(spec.kind().label())
             : spec.kind();
-    Fault restored =
-        new Fault(action(kind, variant.get(), location), variant.get(), targetNodes, spec.target());
-    rejectInapplicable(restored.action(), spec);
-    rejectInapplicable(clocks(), restored.clock(), spec);
-    return restored;
-  }
-
-  private FaultAction action(FaultKind kind, Variant variant, String location) {
-    Failpoint failpoint = failpoint(variant, location);
-    if (failpoint != null) {
-      return new ArmFailpoint(failpoint);
-    }
-    if (kind.isCallFault()) {
-      return new HitCall(kind, Objects.requireNonNull(exchange), parseOrZero(latency));
-    }
-    LinkState links = links();
-    return switch (kind) {
-      case StandardFault.SLOW -> new Delay(links.latency(), links.jitter());
-      case StandardFault.LOSSY ->
-          new DropPackets(links.stallProbability(), links.stall(), links.resetEvery());
-      case StandardFault.RESET -> new Reset(links.resetEvery());
-      case StandardFault.BANDWIDTH -> new Throttle(links.bytesPerSecond());
-      case StandardFault.SLICE -> new Fragment(links.pieceBytes(), links.pieceDelay());
-      case StandardFault.CLOCK -> new SkewClock((ClockShape) variant, clocks());
-      case StandardFault.DISK -> new DegradeDisk((DiskShape) variant, parseOrZero(latency));
-      default -> FaultAction.of(kind, variant);
-    };
-  }
-
-  /** Returns the value of the key {@code latency}, which three actions share. */
-  private static Duration latencyOf(FaultAction action) {
-    return switch (action) {
-      case Delay delay -> delay.latency();
-      case DegradeDisk disk -> disk.syncDelay();
-      case HitCall hit -> hit.delay();
-      default -> Duration.ZERO;
-    };
-  }
-
-  private @Nullable Failpoint failpoint(Variant variant, String location) {
-    if (variant instanceof FailpointShape shape) {
-      return new Failpoint(
-          shape.action(),
-          Failpoint.Timing.parse(required(timing, "timing", location)),
-          SitePattern.parse(required(site, "site", location)),
-          Objects.requireNonNullElse(call, 1),
-          Objects.requireNonNullElse(optional, false));
-    }
-    if (timing != null || site != null || call != null || optional != null) {
-      throw new PlanException(
-          "'timing', 'site', 'call' and 'optional' apply only to failpoints", "Remove them.");
-    }
-    return null;
+    FaultAction action = kind.action(variant.get(), given);
+    rejectInapplicable(given, action.parameters(), spec);
+    return new Fault(action, variant.get(), targetNodes, spec.target());
   }
 
   /** In a plan, a target without a variant stands for all of its nodes. */
@@ -228,58 +165,38 @@ record SerializedStep(
         : Optional.empty();
   }
 
-  private ClockState clocks() {
-    String offset = Objects.requireNonNullElse(ahead, "0s");
-    return new ClockState(
-        offset.startsWith("-") ? parseOrZero(offset.substring(1)).negated() : parseOrZero(offset),
-        parseOrZero(period),
-        Objects.requireNonNullElse(rate, 1.0));
-  }
-
-  private LinkState links() {
-    return new LinkState(
-        false,
-        parseOrZero(latency),
-        parseOrZero(jitter),
-        Objects.requireNonNullElse(stallProbability, 0.0),
-        parseOrZero(stall),
-        parseOrZero(resetEvery),
-        Objects.requireNonNullElse(bytesPerSecond, 0L),
-        Objects.requireNonNullElse(pieceBytes, 0),
-        parseOrZero(pieceDelay));
+  private static FaultParameters parseDurations(Map<FaultParameter, Object> values) {
+    FaultParameters parsed = FaultParameters.NONE;
+    for (Map.Entry<FaultParameter, Object> entry : values.entrySet()) {
+      FaultParameter parameter = entry.getKey();
+      Object value = entry.getValue();
+      if (parameter.type() == Duration.class && value instanceof String text) {
+        value =
+            parameter == FaultParameter.CLOCK_OFFSET && text.startsWith("-")
+                ? HumanDuration.parse(text.substring(1)).negated()
+                : HumanDuration.parse(text);
+      }
+      parsed = parsed.with(parameter, value);
+    }
+    return parsed;
   }
 
   /**
    * Rejects keys that do not apply to the step's fault, which are as misleading as misspelled ones.
    */
-  private static void rejectInapplicable(ClockState specified, ClockState applied, FaultSpec spec) {
-    requireApplied("ahead", specified.ahead(), applied.ahead(), spec);
-    requireApplied("period", specified.period(), applied.period(), spec);
-    requireApplied("rate", specified.rate(), applied.rate(), spec);
-  }
-
-  private void rejectInapplicable(FaultAction action, FaultSpec spec) {
-    LinkState specified = links();
-    LinkState applied = action.linkState();
-    requireApplied(
-        "exchange",
-        Objects.requireNonNullElse(exchange, 0),
-        action instanceof HitCall hit ? hit.exchange() : 0,
-        spec);
-    requireApplied("latency", specified.latency(), latencyOf(action), spec);
-    requireApplied("jitter", specified.jitter(), applied.jitter(), spec);
-    requireApplied(
-        "stallProbability", specified.stallProbability(), applied.stallProbability(), spec);
-    requireApplied("stall", specified.stall(), applied.stall(), spec);
-    requireApplied("resetEvery", specified.resetEvery(), applied.resetEvery(), spec);
-    requireApplied("bytesPerSecond", specified.bytesPerSecond(), applied.bytesPerSecond(), spec);
-    requireApplied("pieceBytes", specified.pieceBytes(), applied.pieceBytes(), spec);
-    requireApplied("pieceDelay", specified.pieceDelay(), applied.pieceDelay(), spec);
-  }
-
-  private static void requireApplied(String key, Object specified, Object applied, FaultSpec spec) {
-    if (!specified.equals(applied)) {
-      throw new PlanException("'" + key + "' does not apply to " + spec, "Remove it.");
+  private static void rejectInapplicable(
+      FaultParameters given, FaultParameters applied, FaultSpec spec) {
+    if (FAILPOINT_PARAMETERS.stream()
+        .anyMatch(key -> given.contains(key) && !applied.contains(key))) {
+      throw new PlanException(
+          "'timing', 'site', 'call' and 'optional' apply only to failpoints", "Remove them.");
+    }
+    for (FaultParameter parameter : FaultParameter.values()) {
+      Object absent = parameter.defaultValue();
+      if (!given.get(parameter).equals(absent) && applied.get(parameter).equals(absent)) {
+        throw new PlanException(
+            "'" + parameter.key() + "' does not apply to " + spec, "Remove it.");
+      }
     }
   }
 

@@ -81,7 +81,7 @@ class SupportedFaultsTest {
             .generate(FaultSpec.parse("disk:stall-leader"));
     assertThat(fault.resolve("f1", List.of("n1", "n2", "n3"), "n2").diskFaultNodes())
         .containsExactly("n2");
-    assertThat(fault.disk().syncDelay()).isEqualTo(DiskState.STALL_DELAY);
+    assertThat(fault.action().disk().syncDelay()).isEqualTo(DiskState.STALL_DELAY);
   }
 
   @Test

@@ -13,10 +13,13 @@ import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultAction.Fragment;
 import dev.faultline.nemeses.fault.FaultAction.SkewClock;
 import dev.faultline.nemeses.fault.FaultAction.Throttle;
+import dev.faultline.nemeses.fault.FaultGenerator;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.OfferedFault;
 import dev.faultline.nemeses.fault.Reach;
+import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
+import dev.faultline.nemeses.fault.Variant;
 import dev.faultline.nemeses.fault.Variant.ClockShape;
 import dev.faultline.nemeses.fault.Variant.Target;
 import java.time.Duration;
@@ -29,6 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class PlanJsonTest {
 
@@ -58,6 +62,48 @@ class PlanJsonTest {
               .plan();
       assertThat(json.read(json.write(plan), "plan.json")).isEqualTo(plan);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FAILPOINT")
+  void everyVariantOfAKindIsReadBackAsItself(StandardFault kind) {
+    FaultGenerator generator = new FaultGenerator(new SplittableRandom(1), NODES, ANY);
+    for (Variant variant : kind.variants()) {
+      Fault fault = generator.generate(new FaultSpec(kind, variant));
+      FaultPlan plan =
+          new FaultPlan(
+              List.of(
+                  new FaultStep("a", new Trigger.At(Duration.ZERO), Duration.ofSeconds(1), fault)));
+
+      assertThat(fault.kind()).isEqualTo(kind);
+      assertThat(json.read(json.write(plan), "plan.json")).isEqualTo(plan);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          "pieceBytes": "8"           | plan.json:2:1:
+          "pieceBytes": 9999999999    | plan.json:2:1:
+          "latency": []               | plan.json:2:1:
+          "latency": "-1s"            | '-1s' is not a duration
+          "rate": 2                   | 'rate' does not apply to kill:all
+          "latencyy": null            | unknown key 'latencyy'
+          "parameters": {}            | unknown key 'parameters'
+          """)
+  void aMalformedParameterIsRejected(String member, String message) {
+    String text =
+        "{'version': 1, 'steps': [{'id': 'a', 'at': '1s', 'for': '1s', 'fault': 'kill:all',\n"
+                .replace('\'', '"')
+            + member
+            + "}]}";
+
+    assertThatThrownBy(() -> json.read(text, "plan.json"))
+        .isInstanceOf(PlanException.class)
+        .hasMessageContaining(message);
   }
 
   @Test

@@ -68,6 +68,7 @@ record RunPageData(
    * One fault.
    *
    * @param shape the fault's variant, such as {@code isolate-leader}; may be empty
+   * @param down whether its nodes are down while it lasts
    * @param endDescription describes its end, such as {@code n1 restarted}
    * @param to when it was removed; null if it was not
    * @param effect {@code effective}, {@code ineffective}, {@code skipped} or {@code pending}
@@ -76,6 +77,7 @@ record RunPageData(
       String id,
       String kind,
       String shape,
+      boolean down,
       String description,
       String endDescription,
       List<String> nodes,
@@ -88,6 +90,7 @@ record RunPageData(
           fault.id(),
           fault.fault(),
           fault.attributes().variant(),
+          fault.keepsTargetsDown(),
           FaultDescription.describe(fault),
           FaultDescription.describeEnd(fault),
           fault.targets(),

@@ -165,7 +165,7 @@ class Timeline {
         if (span) this.label(lead.term == null ? ["leader"] : [`leader, term ${lead.term}`, `term ${lead.term}`], span[0], span[1], middle + 4, c.page);
       }
       for (const fault of story.faults.filter(fault => acted(fault) && fault.nodes.includes(node))) {
-        const down = /^(upgrade:(forward|rollback)|corrupt:(bit-flip|truncate|restore))$/.test(`${fault.kind}:${fault.shape}`) ? "down" : { kill: "down", pause: "paused", member: "removed" }[fault.kind], span = this.fill(fault.from, fault.to ?? this.end, down ? middle - high / 2 : middle + high / 2, down ? high : 3, down ? c.page : c.fault);
+        const down = fault.down ? "down" : { pause: "paused", member: "removed" }[fault.kind], span = this.fill(fault.from, fault.to ?? this.end, down ? middle - high / 2 : middle + high / 2, down ? high : 3, down ? c.page : c.fault);
         if (!span || !down) continue;
         pen.strokeStyle = c.fault; pen.lineWidth = 1; pen.setLineDash(fault.kind === "pause" ? [] : [2, 2]);
         pen.strokeRect(span[0] + .5, middle - high / 2 + .5, span[1] - span[0] - 1, high - 1);

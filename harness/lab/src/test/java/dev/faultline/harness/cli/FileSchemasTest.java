@@ -54,7 +54,7 @@ class FileSchemasTest {
       textBlock =
           """
           ''                                 | {"x": 1}
-          /definitions/step                  | {"steps": [{"x": 1}]}
+          /definitions/step                  | {"version": 1, "steps": [{"x": 1}]}
           /definitions/step/properties/after | {"steps": [{"after": {"x": 1}}]}
           """)
   void planSchemaHasExactlyTheKeysThatTheReaderAccepts(String pointer, String json) {

@@ -4,9 +4,8 @@ import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.nemesis.FaultRecord;
-import dev.faultline.nemeses.fault.CustomFault;
-import dev.faultline.nemeses.fault.FaultKind;
-import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.nemeses.fault.FaultAction;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.rules.NamedOperation;
@@ -49,15 +48,10 @@ final class HaltedNodes {
   private final Map<String, Long> changedNanos = new HashMap<>();
 
   void started(FaultRecord fault) {
-    FaultKind kind = fault.fault().kind();
-    boolean halts = kind == StandardFault.KILL || kind == StandardFault.PAUSE;
-    boolean restarts =
-        kind == StandardFault.MEMBER
-            || kind == StandardFault.CALL_CRASH
-            || kind == StandardFault.UPGRADE
-            || kind == StandardFault.CORRUPT
-            || kind instanceof CustomFault;
-    if (fault.effect() == Effect.PENDING && (halts || restarts)) {
+    FaultAction action = fault.fault().action();
+    boolean halts =
+        action instanceof FaultAction.Halt && action.condition() != NodeCondition.ABSENT;
+    if (fault.effect() == Effect.PENDING && (halts || action.mayRestartTargets())) {
       active.put(fault.id(), new Halt(fault.targets(), halts));
     }
   }
@@ -118,6 +112,6 @@ final class HaltedNodes {
                     .map(node ->
                         node.getKey() + " answered " + Plurals.of(node.getValue(), "operation"))
                     .collect(Collectors.joining(" and ")),
-                fault.fault().kind() == StandardFault.KILL ? "killed" : "paused"));
+                fault.fault().action().killsTargets() ? "killed" : "paused"));
   }
 }

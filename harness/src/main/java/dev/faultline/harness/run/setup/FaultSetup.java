@@ -28,7 +28,6 @@ import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
-import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.fault.Variant.Target;
@@ -64,6 +63,9 @@ record FaultSetup(
 
   private static final Set<Capability> CLOCK_CAPABILITIES =
       EnumSet.of(Capability.CLOCK_SET, Capability.CLOCK_RATE);
+
+  private static final Set<Capability> SLOW_LINK_CAPABILITIES =
+      EnumSet.of(Capability.SLOW, Capability.BANDWIDTH);
 
   private static final Duration FINAL_DOWNTIME = Duration.ofMillis(200);
 
@@ -143,18 +145,21 @@ record FaultSetup(
     Set<Capability> capabilities = table(links).capabilities();
     // Not every host's kernel can slow down links, so a randomly chosen partition must not need it.
     if (platform() == Platform.SSH && !needsSlowLinks()) {
-      capabilities.removeAll(List.of(Capability.SLOW, Capability.BANDWIDTH));
+      capabilities.removeAll(SLOW_LINK_CAPABILITIES);
     }
     return ClusterFaults.supported(roles(links), platform(), capabilities, system, faults);
   }
 
   private boolean needsSlowLinks() {
     return scenario.faults().plan().isPresent()
-        || scenario.faults().kinds().stream()
-            .anyMatch(spec ->
-                spec.kind() == StandardFault.SLOW
-                    || spec.kind() == StandardFault.BANDWIDTH
-                    || spec.variant().equals(Optional.of(PartitionShape.LAGGING_LEADER)));
+        || scenario.faults().kinds().stream().anyMatch(this::needsSlowLinks);
+  }
+
+  /** Returns whether every variant that {@code spec} allows slows links down. */
+  private boolean needsSlowLinks(FaultSpec spec) {
+    return spec.variant().map(List::of).orElse(spec.kind().variants()).stream()
+        .map(variant -> spec.kind().requiredCapabilities(variant, scenario.cluster().nodes()))
+        .allMatch(needed -> needed.stream().anyMatch(SLOW_LINK_CAPABILITIES::contains));
   }
 
   LinkBackend linkBackend() {
@@ -263,8 +268,7 @@ record FaultSetup(
     List<String> sentences = new ArrayList<>(List.of(advice));
     if (links == LinkBackend.DIRECT
         && system.clientRole().network().peerRouting() == PeerRouting.DIRECT
-        && requestedKinds(scenario, userPlan)
-            .anyMatch(kind -> kind.isNetworkFault() || kind == StandardFault.PARTITION)) {
+        && requestedKinds(scenario, userPlan).anyMatch(FaultKind::affectsLinks)) {
       sentences.add(
           "The nodes of "
               + system.name()

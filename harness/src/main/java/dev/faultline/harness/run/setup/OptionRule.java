@@ -125,11 +125,8 @@ record OptionRule(Reason refusal, Reason warning) {
       case "wipe-on-restart" ->
           warning(run ->
               reason(
-                  run.plan().kinds().stream()
-                      .allMatch(kind ->
-                          kind.isNetworkFault()
-                              || kind == StandardFault.PARTITION
-                              || kind == StandardFault.PAUSE),
+                  run.plan().steps().stream()
+                      .noneMatch(step -> step.fault().action().mayRestartTargets()),
                   "no fault kills a node"));
       // Released hunts gave the faults of Java servers to every simulator.
       case "with" -> new OptionRule(declared, OptionRule::unsupportedFault);

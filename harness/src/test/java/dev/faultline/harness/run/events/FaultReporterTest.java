@@ -108,7 +108,9 @@ class FaultReporterTest {
             "fault f1: n3: kill failed");
   }
 
-  static Stream<Fault> everyVariant() {
+  static Stream<Fault> releasedVariants() {
+    EnumSet<StandardFault> released =
+        EnumSet.range(StandardFault.PARTITION, StandardFault.FAILPOINT);
     FaultGenerator generator =
         new FaultGenerator(
             new SplittableRandom(1),
@@ -117,6 +119,7 @@ class FaultReporterTest {
     return Stream.concat(
         Stream.concat(FaultSpec.names().stream(), Stream.of("slow:n1-n2"))
             .map(FaultSpec::parse)
+            .filter(spec -> released.contains(spec.kind()))
             .map(generator::generate),
         Stream.of("crash", "power-loss", "error", "stall")
             .map(action ->
@@ -126,7 +129,7 @@ class FaultReporterTest {
   }
 
   @ParameterizedTest
-  @MethodSource("everyVariant")
+  @MethodSource("releasedVariants")
   void eventsOfEarlierReleasesHaveTheSameMeaning(Fault fault) {
     reporter.stopped(new FaultRecord("f1", fault, List.of("n1"), Effect.EFFECTIVE, "seen"));
     Event current = history.getFirst();
