@@ -5,10 +5,10 @@ import java.time.Duration;
 /**
  * A fault that hits a single call from one node to another.
  *
- * @param exchange the number of the call on its connection, from 1; see {@link CallInjector}
+ * @param callNumber the number of the call on its connection, from 1; see {@link CallInjector}
  * @param delay how long the request is held back; zero unless the effect is {@link Effect#DELAY}
  */
-public record CallFault(Effect effect, int exchange, Duration delay) {
+public record CallFault(Effect effect, int callNumber, Duration delay) {
 
   /** The effect on the call. */
   public enum Effect {

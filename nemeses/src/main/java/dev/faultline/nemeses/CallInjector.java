@@ -66,7 +66,7 @@ public final class CallInjector {
   private final List<Link> suspended = new ArrayList<>();
 
   /**
-   * Arms {@code fault}. It hits at most once, on the first connection that reaches its exchange.
+   * Arms {@code fault}. It hits at most once, on the first connection that reaches its call number.
    *
    * @param links the links from the callers to the nodes that they call
    * @param onHit called on the thread that reports the data; must not block or close connections
@@ -167,7 +167,7 @@ public final class CallInjector {
     }
 
     private boolean hits(Connection connection, CallCounter counter) {
-      if (counter.count < fault.exchange()) {
+      if (counter.count < fault.callNumber()) {
         return false;
       }
       victim = connection;

@@ -9,36 +9,36 @@ import java.util.Comparator;
  * <p>A node has two clocks. The wall clock gives the time of day, and jumps when it is set. The
  * monotonic clock measures elapsed time, and cannot be set. Both can run too fast or too slowly.
  *
- * @param ahead the wall clock's offset; negative if it is behind
+ * @param offset the wall clock's offset; negative if it is behind
  * @param period the period with which the wall clock jumps to that offset and back; zero for a
  *     constant offset
  * @param rate the speed of both clocks; 1 is normal
  */
-public record ClockState(Duration ahead, Duration period, double rate) {
+public record ClockState(Duration offset, Duration period, double rate) {
 
   /** Clocks without any fault. */
   public static final ClockState NORMAL = new ClockState(Duration.ZERO, Duration.ZERO, 1);
 
   private static final Comparator<ClockState> BY_OFFSET =
-      Comparator.comparing((ClockState state) -> state.ahead.abs())
-          .thenComparing(ClockState::ahead)
+      Comparator.comparing((ClockState state) -> state.offset.abs())
+          .thenComparing(ClockState::offset)
           .thenComparing(ClockState::period);
 
   private static final Comparator<ClockState> BY_DRIFT =
       Comparator.comparingDouble((ClockState state) -> Math.abs(Math.log(state.rate)))
           .thenComparingDouble(ClockState::rate);
 
-  /** Returns a state in which the wall clock has the constant offset {@code ahead}. */
-  public static ClockState ahead(Duration ahead) {
-    return new ClockState(ahead, Duration.ZERO, 1);
+  /** Returns a state in which the wall clock has the constant {@code offset}. */
+  public static ClockState offsetBy(Duration offset) {
+    return new ClockState(offset, Duration.ZERO, 1);
   }
 
   /**
-   * Returns a state in which the wall clock jumps by {@code ahead} and back once per {@code
+   * Returns a state in which the wall clock jumps by {@code offset} and back once per {@code
    * period}.
    */
-  public static ClockState jumping(Duration ahead, Duration period) {
-    return new ClockState(ahead, period, 1);
+  public static ClockState jumping(Duration offset, Duration period) {
+    return new ClockState(offset, period, 1);
   }
 
   /** Returns a state in which both clocks run at {@code rate} times their normal speed. */
@@ -53,7 +53,7 @@ public record ClockState(Duration ahead, Duration period, double rate) {
   public ClockState and(ClockState other) {
     ClockState wall = BY_OFFSET.compare(this, other) > 0 ? this : other;
     return new ClockState(
-        wall.ahead, wall.period, BY_DRIFT.compare(this, other) > 0 ? rate : other.rate);
+        wall.offset, wall.period, BY_DRIFT.compare(this, other) > 0 ? rate : other.rate);
   }
 
   /**
@@ -62,9 +62,9 @@ public record ClockState(Duration ahead, Duration period, double rate) {
    */
   public Duration offsetAfter(Duration elapsed) {
     if (period.isZero()) {
-      return ahead;
+      return offset;
     }
     long halfPeriods = elapsed.toNanos() / Math.max(1, period.toNanos() / 2);
-    return halfPeriods % 2 == 0 ? ahead : Duration.ZERO;
+    return halfPeriods % 2 == 0 ? offset : Duration.ZERO;
   }
 }

@@ -8,9 +8,9 @@ import java.time.Duration;
  * @param syncDelay the additional latency of each fsync
  * @param full whether writes fail because there is no space
  * @param failing whether every fsync fails
- * @param forgetful whether unsynced writes are lost when the node goes down
+ * @param losesUnsyncedWrites whether unsynced writes are lost when the node goes down
  */
-public record DiskState(Duration syncDelay, boolean full, boolean failing, boolean forgetful) {
+public record DiskState(Duration syncDelay, boolean full, boolean failing, boolean losesUnsyncedWrites) {
 
   /** The fsync delay that represents a stalled disk. The fault is healed before it elapses. */
   public static final Duration STALL_DELAY = Duration.ofHours(1);
@@ -29,6 +29,6 @@ public record DiskState(Duration syncDelay, boolean full, boolean failing, boole
         syncDelay.compareTo(other.syncDelay) > 0 ? syncDelay : other.syncDelay,
         full || other.full,
         failing || other.failing,
-        forgetful || other.forgetful);
+        losesUnsyncedWrites || other.losesUnsyncedWrites);
   }
 }

@@ -121,7 +121,7 @@ final class CallFaultInjector extends Injector {
         confirm(lateHit.get());
       } else {
         step.recordEffect(
-            Effect.SKIPPED, "no connection reached call " + call.exchange() + " in time");
+            Effect.SKIPPED, "no connection reached call " + call.callNumber() + " in time");
       }
     }
     if (kill == null) {

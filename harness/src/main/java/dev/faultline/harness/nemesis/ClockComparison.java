@@ -27,7 +27,7 @@ final class ClockComparison {
    * confirms the fault.
    */
   Optional<String> contradiction(String node, ClockReading reading) {
-    if (!expected.ahead().isZero()) {
+    if (!expected.offset().isZero()) {
       return matchesOffset(reading.wallOffset())
           ? Optional.empty()
           : Optional.of(
@@ -52,11 +52,11 @@ final class ClockComparison {
   }
 
   private boolean matchesOffset(Duration observed) {
-    return observed.isNegative() == expected.ahead().isNegative()
-        && observed.abs().multipliedBy(2).compareTo(expected.ahead().abs()) >= 0;
+    return observed.isNegative() == expected.offset().isNegative()
+        && observed.abs().multipliedBy(2).compareTo(expected.offset().abs()) >= 0;
   }
 
-  private static String describeOffset(Duration ahead) {
-    return ahead.abs().toMillis() + " ms " + (ahead.isNegative() ? "behind" : "ahead");
+  private static String describeOffset(Duration offset) {
+    return offset.abs().toMillis() + " ms " + (offset.isNegative() ? "behind" : "ahead");
   }
 }

@@ -71,10 +71,10 @@ final class ClusterReconciler {
       network =
           new Reconciler<>(
               true,
-              (plugged, onDone) ->
+              (isConnected, onDone) ->
                   callCluster(
-                      name + (plugged ? ": plugging in failed" : ": unplugging failed"),
-                      () -> plugged ? cluster.reconnect(name) : cluster.disconnect(name),
+                      name + (isConnected ? ": plugging in failed" : ": unplugging failed"),
+                      () -> isConnected ? cluster.reconnect(name) : cluster.disconnect(name),
                       onDone));
       clock =
           new Reconciler<>(

@@ -286,7 +286,7 @@ final class EffectProbes {
                 : observed.syncDelay().multipliedBy(2).compareTo(expected.syncDelay()) >= 0
                         && observed.full() == expected.full()
                         && observed.failing() == expected.failing()
-                        && observed.forgetful() == expected.forgetful()
+                        && observed.losesUnsyncedWrites() == expected.losesUnsyncedWrites()
                     ? ""
                     : "the disk of " + node + " was " + observed);
   }

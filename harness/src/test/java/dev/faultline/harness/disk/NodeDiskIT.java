@@ -360,10 +360,10 @@ class NodeDiskIT {
   @Test
   void theProbeSeesLostWritesOnlyWhileTheNodeIsDown() throws IOException {
     become(new DiskState(NONE, false, false, true), false);
-    assertThat(disk.probe(true).forgetful()).isFalse();
-    assertThat(disk.probe(false).forgetful()).isTrue();
+    assertThat(disk.probe(true).losesUnsyncedWrites()).isFalse();
+    assertThat(disk.probe(false).losesUnsyncedWrites()).isTrue();
     become(DiskState.HEALTHY, false);
-    assertThat(disk.probe(false).forgetful()).isFalse();
+    assertThat(disk.probe(false).losesUnsyncedWrites()).isFalse();
   }
 
   @Test

@@ -233,7 +233,7 @@ class EffectVerifierTest {
   void clocksThatAreWrongAsMeantAreSeenAndPutRight() {
     PlanRunner runner =
         begin(
-            at("o", 1, 5, clock(ClockShape.OFFSET, ClockState.ahead(Duration.ofSeconds(-30)))),
+            at("o", 1, 5, clock(ClockShape.OFFSET, ClockState.offsetBy(Duration.ofSeconds(-30)))),
             at("r", 10, 5, clock(ClockShape.RATE, ClockState.runningAt(0.9))));
     assertThat(effects(runner)).containsExactly(Effect.EFFECTIVE, Effect.EFFECTIVE);
     assertThat(cluster.clocks).containsOnly(Map.entry("n1", ClockState.NORMAL));
@@ -245,7 +245,7 @@ class EffectVerifierTest {
     cluster.pretending.add("clock");
     PlanRunner runner =
         begin(
-            at("o", 1, 5, clock(ClockShape.OFFSET, ClockState.ahead(Duration.ofSeconds(30)))),
+            at("o", 1, 5, clock(ClockShape.OFFSET, ClockState.offsetBy(Duration.ofSeconds(30)))),
             at("r", 10, 5, clock(ClockShape.RATE, ClockState.runningAt(2))));
     assertThat(effects(runner)).containsExactly(Effect.INEFFECTIVE, Effect.INEFFECTIVE);
     assertThat(runner.records())

@@ -206,7 +206,7 @@ final class FakeCluster implements Cluster {
     ClockState state = clocks.getOrDefault(node, ClockState.NORMAL);
     long nowNanos = loop.nowNanos();
     return CompletableFuture.completedFuture(
-        new ClockReading(nowNanos, 0, (long) (nowNanos * state.rate()), state.ahead()));
+        new ClockReading(nowNanos, 0, (long) (nowNanos * state.rate()), state.offset()));
   }
 
   @Override

@@ -402,7 +402,7 @@ public sealed interface FaultAction {
 
     @Override
     public FaultParameters parameters() {
-      return FaultParameters.of(CLOCK_OFFSET, clock.ahead())
+      return FaultParameters.of(CLOCK_OFFSET, clock.offset())
           .with(PERIOD, clock.period())
           .with(CLOCK_RATE, clock.rate());
     }
@@ -420,7 +420,7 @@ public sealed interface FaultAction {
     @Override
     public String description() {
       String offset =
-          format(clock.ahead().abs()) + (clock.ahead().isNegative() ? " behind" : " ahead");
+          format(clock.offset().abs()) + (clock.offset().isNegative() ? " behind" : " ahead");
       return switch (shape) {
         case OFFSET -> offset;
         case JUMP -> offset + " and back every " + format(clock.period());
@@ -482,10 +482,10 @@ public sealed interface FaultAction {
   /**
    * Hits one call between nodes, and lets all others pass.
    *
-   * @param exchange the number of the call on its connection, from 1
+   * @param callNumber the number of the call on its connection, from 1
    * @param delay how long a slow call is held back; discarded for other kinds
    */
-  record HitCall(FaultKind kind, int exchange, Duration delay) implements FaultAction {
+  record HitCall(FaultKind kind, int callNumber, Duration delay) implements FaultAction {
     /** The calls that a call fault hits. Most transactions take only a few. */
     private static final List<Integer> CALL_NUMBERS = List.of(1, 1, 2, 2, 3, 3, 4, 4, 5, 6, 7, 8);
 
@@ -495,7 +495,7 @@ public sealed interface FaultAction {
       } else {
         delay = Duration.ZERO;
       }
-      requireInRange("exchange", exchange, 1, 1_000_000);
+      requireInRange("exchange", callNumber, 1, 1_000_000);
     }
 
     /** A slow call exceeds the timeouts and leases that applications commonly use. */
@@ -515,7 +515,7 @@ public sealed interface FaultAction {
 
     @Override
     public FaultParameters parameters() {
-      return FaultParameters.of(CALL_NUMBER, exchange).with(LATENCY, delay);
+      return FaultParameters.of(CALL_NUMBER, callNumber).with(LATENCY, delay);
     }
 
     /** Returns the fault to arm on the links. */
@@ -528,7 +528,7 @@ public sealed interface FaultAction {
             case StandardFault.CALL_CRASH -> CallFault.Effect.CRASH;
             default -> throw new IllegalStateException(kind.label() + " is not a call fault");
           };
-      return new CallFault(effect, exchange, delay);
+      return new CallFault(effect, callNumber, delay);
     }
 
     @Override
@@ -543,7 +543,7 @@ public sealed interface FaultAction {
 
     @Override
     public String description() {
-      return "call " + exchange + (delay.isZero() ? "" : ", by " + format(delay));
+      return "call " + callNumber + (delay.isZero() ? "" : ", by " + format(delay));
     }
   }
 

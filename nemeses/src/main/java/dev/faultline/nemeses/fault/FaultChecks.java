@@ -28,9 +28,9 @@ final class FaultChecks {
               .formatted(MIN_CLOCK_RATE, MAX_CLOCK_RATE, rate),
           "For example, a rate of 1.5 makes a clock run 1.5 times as fast.");
     }
-    Duration ahead = clock.ahead();
+    Duration offset = clock.offset();
     if (shape != ClockShape.RATE
-        && (ahead.isZero() || ahead.abs().compareTo(MAX_CLOCK_OFFSET) > 0)) {
+        && (offset.isZero() || offset.abs().compareTo(MAX_CLOCK_OFFSET) > 0)) {
       throw new PlanException(
           "ahead must be a nonzero clock offset of at most ten years",
           "For example, use 30s, or -30s for a clock that is behind.");

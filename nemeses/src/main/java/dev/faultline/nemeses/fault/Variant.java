@@ -89,8 +89,8 @@ public sealed interface Variant
 
     ClockState clockState(ClockState state) {
       return switch (this) {
-        case OFFSET -> ClockState.ahead(state.ahead());
-        case JUMP -> ClockState.jumping(state.ahead(), state.period());
+        case OFFSET -> ClockState.offsetBy(state.offset());
+        case JUMP -> ClockState.jumping(state.offset(), state.period());
         case RATE -> ClockState.runningAt(state.rate());
       };
     }

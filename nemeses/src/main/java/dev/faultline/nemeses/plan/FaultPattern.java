@@ -27,13 +27,13 @@ import java.util.stream.IntStream;
  */
 record FaultPattern(List<Part> parts) {
 
-  /** The fault-free time after a situation, as a multiple of the requested fault duration. */
+  /** The fault-free time after a pattern, as a multiple of the requested fault duration. */
   private static final double QUIET_PERIOD_FACTOR = 0.15;
 
   private static final double SINGLE_FAULT_DURATION_FACTOR = 0.9;
 
   /**
-   * One fault of a situation. Its start and duration are multiples of the requested fault duration.
+   * One fault of a pattern. Its start and duration are multiples of the requested fault duration.
    *
    * @param onRemainingNodes whether it targets the nodes that no earlier part named: one of them
    *     for a single-node fault, and otherwise all
@@ -51,7 +51,7 @@ record FaultPattern(List<Part> parts) {
     }
   }
 
-  /** Returns the situation that consists of {@code fault} alone. */
+  /** Returns the pattern that consists of {@code fault} alone. */
   static FaultPattern of(FaultSpec fault) {
     return new FaultPattern(List.of(new Part(fault, 0, SINGLE_FAULT_DURATION_FACTOR, false)));
   }
@@ -61,7 +61,7 @@ record FaultPattern(List<Part> parts) {
   }
 
   /**
-   * Returns the known situations that the cluster supports and that use only {@code kinds}, the
+   * Returns the known patterns that the cluster supports and that use only {@code kinds}, the
    * kinds requested without a variant. The most revealing come first.
    */
   static List<FaultPattern> knownPatterns(
@@ -102,7 +102,7 @@ record FaultPattern(List<Part> parts) {
   }
 
   /**
-   * Returns a situation that tempts stale nodes to elect a leader. A partitioned majority makes
+   * Returns a pattern that tempts stale nodes to elect a leader. A partitioned majority makes
    * progress and is then killed entirely. The minority has missed all those writes, so it must
    * wait, and none of its nodes may become leader. One killed node restarts before the others. It
    * forms a quorum in which the stale nodes are the majority, and they have time to hold an
@@ -125,7 +125,7 @@ record FaultPattern(List<Part> parts) {
   }
 
   /**
-   * Returns a situation in which two nodes miss writes. The first to restart catches up, and may be
+   * Returns a pattern in which two nodes miss writes. The first to restart catches up, and may be
    * elected when the leader is killed. It must then send the second node the writes that both had
    * missed.
    */
@@ -137,7 +137,7 @@ record FaultPattern(List<Part> parts) {
             new Part(StandardFault.KILL, Target.LEADER, 0.9, 0.8, false)));
   }
 
-  /** Returns a situation that replaces the nodes one by one, until no original member is left. */
+  /** Returns a pattern that replaces the nodes one by one, until no original member is left. */
   private static FaultPattern replaceAllNodes(int nodes) {
     return new FaultPattern(
         IntStream.range(0, nodes)
@@ -146,7 +146,7 @@ record FaultPattern(List<Part> parts) {
   }
 
   /**
-   * Returns a situation in which messages to the leader are delayed, and then messages from it are
+   * Returns a pattern in which messages to the leader are delayed, and then messages from it are
    * dropped. The others elect a new leader, while the old one still receives delayed responses and
    * believes that it is the leader.
    */
@@ -158,12 +158,12 @@ record FaultPattern(List<Part> parts) {
   }
 
   /**
-   * Chooses the situations with which a plan begins. Known situations come first, each once,
+   * Chooses the patterns with which a plan begins. Known patterns come first, each once,
    * because a short run has room for few faults and random choice would rarely hit them. Every
-   * requested fault occurs in at least one situation, and further known ones are added while there
+   * requested fault occurs in at least one pattern, and further known ones are added while there
    * is room.
    *
-   * @return an empty list if no known situation applies to the kinds requested without a variant,
+   * @return an empty list if no known pattern applies to the kinds requested without a variant,
    *     or if not all requested faults fit
    */
   static List<FaultPattern> chooseOpening(
@@ -179,7 +179,7 @@ record FaultPattern(List<Part> parts) {
         .forEach(spec -> unrestrictedKinds.add(spec.kind()));
     List<FaultPattern> known =
         knownPatterns(unrestrictedKinds, supported, includeStaggeredRestarts);
-    // The known situations assume that all nodes are replicas of each other.
+    // The known patterns assume that all nodes are replicas of each other.
     if (known.isEmpty() || !supported.roles().supporting().isEmpty()) {
       return List.of();
     }
@@ -208,7 +208,7 @@ record FaultPattern(List<Part> parts) {
   }
 
   /**
-   * Shuffles the situations, but puts last those from which the cluster needs seconds to recover.
+   * Shuffles the patterns, but puts last those from which the cluster needs seconds to recover.
    */
   private static List<FaultPattern> shuffleSlowRecoveryLast(
       RandomGenerator random, List<FaultPattern> chosen) {
@@ -223,7 +223,7 @@ record FaultPattern(List<Part> parts) {
         .allMatch(part -> kinds.contains(part.fault().kind()) && supported.includes(part.fault()));
   }
 
-  /** Returns whether this situation kills so many nodes that the cluster has to start up again. */
+  /** Returns whether this pattern kills so many nodes that the cluster has to start up again. */
   boolean hasSlowRecovery() {
     return parts.stream()
         .map(Part::fault)
@@ -242,7 +242,7 @@ record FaultPattern(List<Part> parts) {
   }
 
   /**
-   * Returns this situation's duration, including the rest after it, as a multiple of the requested
+   * Returns this pattern's duration, including the rest after it, as a multiple of the requested
    * fault duration.
    */
   double lengthFactor() {

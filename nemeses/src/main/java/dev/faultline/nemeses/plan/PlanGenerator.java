@@ -50,7 +50,7 @@ public final class PlanGenerator {
    *     leaves room for that
    * @param duration the mean duration of a fault
    * @param mainPhaseDuration the duration of the main phase
-   * @param includeStaggeredRestarts whether to include the situation in which a node that was down
+   * @param includeStaggeredRestarts whether to include the pattern in which a node that was down
    *     may become leader and must update another that is still down. It is off by default, so that
    *     existing seeds keep their plans
    */
@@ -112,7 +112,7 @@ public final class PlanGenerator {
     long leadIn =
         Math.min(
             Math.min(total / 8, settings.interval().toNanos()), Duration.ofSeconds(5).toNanos());
-    long openingNanos = leadIn / 2; // Another situation is worth more than a longer lead-in.
+    long openingNanos = leadIn / 2; // Another pattern is worth more than a longer lead-in.
     List<FaultSpec> missing = new ArrayList<>(kinds);
     List<FaultPattern> opening =
         FaultPattern.chooseOpening(
@@ -132,28 +132,28 @@ public final class PlanGenerator {
   }
 
   /**
-   * Returns the time in nanoseconds that a situation of the opening takes at the requested rate.
+   * Returns the time in nanoseconds that a pattern of the opening takes at the requested rate.
    */
-  private long slotNanos(FaultPattern situation) {
+  private long slotNanos(FaultPattern pattern) {
     return Math.max(
         settings.interval().toNanos() / settings.kinds().size(),
-        (long) (situation.lengthFactor() * settings.duration().toNanos()));
+        (long) (pattern.lengthFactor() * settings.duration().toNanos()));
   }
 
   /**
    * Adds the opening's faults and returns the time at which it ends. Spare time is distributed at
    * random.
    */
-  private long addOpening(List<FaultPattern> situations, long beginNanos) {
-    long spare = endNanos - beginNanos - situations.stream().mapToLong(this::slotNanos).sum();
+  private long addOpening(List<FaultPattern> patterns, long beginNanos) {
+    long spare = endNanos - beginNanos - patterns.stream().mapToLong(this::slotNanos).sum();
     long lengthNanos = settings.duration().toNanos();
     long now = beginNanos;
-    for (FaultPattern situation : situations) {
-      long slot = slotNanos(situation);
-      now += random.nextLong(1 + Math.min(spare / situations.size(), slot / 4));
-      List<Fault> generated = situation.generateFaults(faultGenerator, settings.nodes());
+    for (FaultPattern pattern : patterns) {
+      long slot = slotNanos(pattern);
+      now += random.nextLong(1 + Math.min(spare / patterns.size(), slot / 4));
+      List<Fault> generated = pattern.generateFaults(faultGenerator, settings.nodes());
       for (int i = 0; i < generated.size(); i++) {
-        FaultPattern.Part part = situation.parts().get(i);
+        FaultPattern.Part part = pattern.parts().get(i);
         add(
             now + (long) (part.startFactor() * lengthNanos),
             (long) (part.durationFactor() * lengthNanos),

@@ -175,8 +175,8 @@ class ActiveFaultsTest {
 
   @Test
   void clocksSufferTheWorstOfAllWhicheverCameFirst() {
-    ActiveFault ahead = clock("a", ClockShape.OFFSET, ClockState.ahead(Duration.ofSeconds(3)));
-    ActiveFault behind = clock("b", ClockShape.OFFSET, ClockState.ahead(Duration.ofSeconds(-9)));
+    ActiveFault ahead = clock("a", ClockShape.OFFSET, ClockState.offsetBy(Duration.ofSeconds(3)));
+    ActiveFault behind = clock("b", ClockShape.OFFSET, ClockState.offsetBy(Duration.ofSeconds(-9)));
     ActiveFault slow = clock("s", ClockShape.RATE, ClockState.runningAt(0.5));
     ActiveFault fast = clock("f", ClockShape.RATE, ClockState.runningAt(1.5));
     ClockState worst = new ClockState(Duration.ofSeconds(-9), Duration.ZERO, 0.5);
@@ -185,7 +185,7 @@ class ActiveFaultsTest {
     assertThat(ActiveFaults.NONE.with(fast).with(slow).with(behind).with(ahead).clock("n1"))
         .isEqualTo(worst);
     assertThat(ActiveFaults.NONE.with(ahead).with(slow).without("s").clock("n1"))
-        .isEqualTo(ClockState.ahead(Duration.ofSeconds(3)));
+        .isEqualTo(ClockState.offsetBy(Duration.ofSeconds(3)));
     assertThat(ActiveFaults.NONE.with(ahead).clock("n2")).isEqualTo(ClockState.NORMAL);
   }
 

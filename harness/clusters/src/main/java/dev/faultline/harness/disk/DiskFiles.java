@@ -392,7 +392,7 @@ final class DiskFiles {
    * verify the fault.
    */
   synchronized void onNodeKilled() throws IOException {
-    if (!state.forgetful()) {
+    if (!state.losesUnsyncedWrites()) {
       return;
     }
     model.losePower(random, /* losesAll= */ !random.nextBoolean());

@@ -262,14 +262,14 @@ final class HostNode implements ClusterNode {
   /** Sets the host's wall clock, which affects every process on the host. */
   @Override
   public void setClock(ClockState state) throws IOException {
-    if (state.ahead().isZero()) {
+    if (state.offset().isZero()) {
       host.call("restore_clock");
     } else if (state.period().isZero()) {
-      host.call("skew_clock", Long.toString(state.ahead().toNanos()));
+      host.call("skew_clock", Long.toString(state.offset().toNanos()));
     } else {
       host.call(
           "skew_clock",
-          Long.toString(state.ahead().toNanos()),
+          Long.toString(state.offset().toNanos()),
           BigDecimal.valueOf(state.period().toNanos() / 2, 9).toPlainString());
     }
   }

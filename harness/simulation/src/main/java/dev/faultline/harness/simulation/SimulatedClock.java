@@ -93,7 +93,7 @@ public final class SimulatedClock {
    * shows at least {@code wallNanos}, unless the clock fault changes.
    */
   public long whenWallReaches(long wallNanos, long trueTimeNanos) {
-    long offsetNanos = fault.ahead().toNanos();
+    long offsetNanos = fault.offset().toNanos();
     if (fault.period().isZero()) {
       return whenWallReaches(wallNanos, offsetNanos, trueTimeNanos);
     }

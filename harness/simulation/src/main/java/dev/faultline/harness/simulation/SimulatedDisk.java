@@ -118,7 +118,7 @@ final class SimulatedDisk {
       RandomGenerator tearRandom, SimulatorFaultRates faultRates) {
     Map<String, Integer> sizesBefore = directory.sizes();
     RandomGenerator crashRandom =
-        plannedState.forgetful() && tearRandom.nextBoolean() ? () -> 0 : tearRandom;
+        plannedState.losesUnsyncedWrites() && tearRandom.nextBoolean() ? () -> 0 : tearRandom;
     directory.crash(crashRandom);
     journal.crash(crashRandom);
     if (!directory.isDamaged() && faultRates.occurs(SimulatorFault.BIT_ROT, random)) {

@@ -172,7 +172,7 @@ class SimulatedMachineTest {
   void onlyTheWallClockJumps() {
     SimulatedCluster cluster = start((unused, unused2) -> {});
     long before = machine("n1").nowNanos();
-    cluster.setClock("n1", ClockState.ahead(Duration.ofDays(-1)));
+    cluster.setClock("n1", ClockState.offsetBy(Duration.ofDays(-1)));
     assertThat(machine("n1").nowNanos()).isEqualTo(before);
     assertThat(machine("n1").wallNanos() - machine("n2").wallNanos())
         .isEqualTo(-Duration.ofDays(1).toNanos());

@@ -132,7 +132,7 @@ class ConformanceIT {
   @CsvSource({"-5, 150", "4, 60", "3600, 20"})
   void absoluteWaitsFollowTheRealtimeClockWhenItIsSet(int jumpSeconds, int endTenths)
       throws Exception {
-    var jump = Map.of(Duration.ofSeconds(2), ClockState.ahead(Duration.ofSeconds(jumpSeconds)));
+    var jump = Map.of(Duration.ofSeconds(2), ClockState.offsetBy(Duration.ofSeconds(jumpSeconds)));
     var options = new OneProgram.Options(HostCheck.require(), List.of(), false, jump);
 
     OneProgram waits =

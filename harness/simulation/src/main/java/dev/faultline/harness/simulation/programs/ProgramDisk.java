@@ -248,15 +248,15 @@ public abstract class ProgramDisk {
   /** Applies a power loss if the fault plan asks for one after an exit. Returns whether it did. */
   public final boolean onProgramExit() throws IOException {
     faultListeners.clear();
-    if (faults.forgetful()) {
+    if (faults.losesUnsyncedWrites()) {
       losePower();
     }
-    return faults.forgetful();
+    return faults.losesUnsyncedWrites();
   }
 
   /** Undoes a random part of the unsynced changes. Half of the planned power losses undo all. */
   public void losePower() throws IOException {
-    boolean losesAll = faults.forgetful() && random.nextBoolean();
+    boolean losesAll = faults.losesUnsyncedWrites() && random.nextBoolean();
     if (tracer == null) {
       model.losePower(random, losesAll);
     } else {

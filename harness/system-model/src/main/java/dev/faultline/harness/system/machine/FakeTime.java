@@ -116,7 +116,7 @@ public final class FakeTime {
     strobe.cancel(false);
     now = state;
     isAhead = true;
-    write(state.ahead());
+    write(state.offset());
     if (!state.period().isZero()) {
       long halfNanos = state.period().toNanos() / 2;
       strobe =
@@ -129,7 +129,7 @@ public final class FakeTime {
     try {
       if (now.equals(state)) {
         isAhead = !isAhead;
-        write(isAhead ? state.ahead() : Duration.ZERO);
+        write(isAhead ? state.offset() : Duration.ZERO);
       }
     } catch (IOException e) {
       // The cluster's directory is gone; throwing cancels this periodic task.

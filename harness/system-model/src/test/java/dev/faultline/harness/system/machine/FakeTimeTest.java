@@ -32,9 +32,9 @@ class FakeTimeTest {
   void aProgramHasTheTimeThatItsClockWasSetTo() throws IOException {
     FakeTime clock = clock(Map.of());
     assertThat(clock.read().wallOffset().abs()).isLessThan(Duration.ofHours(1));
-    clock.set(ClockState.ahead(Duration.ofDays(2)));
+    clock.set(ClockState.offsetBy(Duration.ofDays(2)));
     assertThat(clock.read().wallOffset()).isBetween(Duration.ofHours(47), Duration.ofHours(49));
-    clock.set(ClockState.ahead(Duration.ofDays(-2)));
+    clock.set(ClockState.offsetBy(Duration.ofDays(-2)));
     assertThat(clock.read().wallOffset()).isBetween(Duration.ofHours(-49), Duration.ofHours(-47));
     clock.set(ClockState.NORMAL);
     assertThat(clock.read().wallOffset().abs()).isLessThan(Duration.ofHours(1));
@@ -45,7 +45,7 @@ class FakeTimeTest {
   @Test
   void fractionsCountInEveryLocale() throws Exception {
     FakeTime clock = clock(Map.of("LOCPATH", germanLocale().toString(), "LC_ALL", "de_DE.UTF-8"));
-    clock.set(ClockState.ahead(Duration.ofMillis(900)));
+    clock.set(ClockState.offsetBy(Duration.ofMillis(900)));
 
     ClockReading reading = clock.read();
     for (int tries = 0; reading.errorNanos() > 400_000_000 && tries < 100; tries++) {
@@ -72,7 +72,7 @@ class FakeTimeTest {
     Path old = Files.writeString(directory.resolve("old"), "");
     String seconds = Long.toString(Files.getLastModifiedTime(old).to(TimeUnit.SECONDS));
     FakeTime clock = clock(Map.of());
-    clock.set(ClockState.ahead(Duration.ofDays(2)));
+    clock.set(ClockState.offsetBy(Duration.ofDays(2)));
 
     assertThat(said(clock.launch().environment(), "stat", "-c", "%Y", old.toString()))
         .isEqualTo(seconds);
