@@ -101,7 +101,7 @@ public interface Cluster {
    *     Capability#DISCONNECT}
    */
   default CompletionStage<Void> disconnect(String node) {
-    return cannot("unplug " + node);
+    return cannot("disconnect " + node);
   }
 
   /**
@@ -133,7 +133,7 @@ public interface Cluster {
    *     Capability#MEMBERS}
    */
   default CompletionStage<Void> leave(String node) {
-    return cannot("do without " + node);
+    return cannot("remove the member " + node);
   }
 
   /**
@@ -145,7 +145,7 @@ public interface Cluster {
    *     Capability#MEMBERS}
    */
   default CompletionStage<Void> join(String node) {
-    return cannot("take " + node + " in");
+    return cannot("add the member " + node);
   }
 
   /**
@@ -167,7 +167,7 @@ public interface Cluster {
    *     Capability#DISK}
    */
   default CompletionStage<DiskState> probeDisk(String node) {
-    return cannot("try the disk of " + node);
+    return cannot("probe the disk of " + node);
   }
 
   /**
@@ -177,7 +177,7 @@ public interface Cluster {
    *     Capability#DISCONNECT}
    */
   default CompletionStage<Void> reconnect(String node) {
-    return cannot("plug in " + node);
+    return cannot("reconnect " + node);
   }
 
   /**

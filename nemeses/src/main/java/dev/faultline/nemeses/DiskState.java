@@ -10,7 +10,8 @@ import java.time.Duration;
  * @param failing whether every fsync fails
  * @param losesUnsyncedWrites whether unsynced writes are lost when the node goes down
  */
-public record DiskState(Duration syncDelay, boolean full, boolean failing, boolean losesUnsyncedWrites) {
+public record DiskState(
+    Duration syncDelay, boolean full, boolean failing, boolean losesUnsyncedWrites) {
 
   /** The fsync delay that represents a stalled disk. The fault is healed before it elapses. */
   public static final Duration STALL_DELAY = Duration.ofHours(1);

@@ -10,6 +10,7 @@ import dev.faultline.checkers.Plurals;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.compat.StoredObservations;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
@@ -252,6 +253,7 @@ public final class StatsChecker implements Checker {
       windows.stream()
           .filter(FaultWindow::isStopped)
           .map(this::observationSinceStart)
+          .map(StoredObservations::fromStored)
           .filter(observation -> !observation.isEmpty())
           .forEach(observation -> counts.merge(observation, 1, Integer::sum));
       return counts.entrySet().stream()
@@ -269,8 +271,10 @@ public final class StatsChecker implements Checker {
      * event, such as which node was leader.
      */
     private String observationSinceStart(FaultWindow window) {
-      String before = Members.text(history.value(window.startEvent()), "seen") + "; ";
-      String observation = Members.text(history.value(window.stopEvent()), "seen");
+      String before =
+          Members.text(history.value(window.startEvent()), StoredObservations.MEMBER) + "; ";
+      String observation =
+          Members.text(history.value(window.stopEvent()), StoredObservations.MEMBER);
       return observation.startsWith(before) ? observation.substring(before.length()) : observation;
     }
 

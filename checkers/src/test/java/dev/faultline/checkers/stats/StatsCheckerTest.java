@@ -191,14 +191,17 @@ class StatsCheckerTest {
             .nemesis("phase", "{\"phase\":\"main\",\"faults\":[\"kill\"]}")
             .did(0, "write", "1");
     int term = 0;
-    for (String why : List.of("other faults hid it", "it was too short", "it was too short")) {
+    for (String why :
+        List.of(
+            "other faults hid it", "it was too short to be seen", "it was too short to be seen")) {
       String leader = "leader n1 of term " + ++term;
       script
           .nemesis("start", kill.formatted(term, "pending", leader))
           .nemesis("stop", kill.formatted(term, "skipped", leader + "; " + why));
     }
     assertThat(reason(script))
-        .isEqualTo("the planned fault kill never took effect: it was too short (2 of 3 times)");
+        .isEqualTo(
+            "the planned fault kill never took effect: it was too short to verify (2 of 3 times)");
   }
 
   private static Script run(String effect) {

@@ -123,7 +123,8 @@ public final class ClusterFaults implements CustomFaults {
   private static Optional<String> unsupportedReason(
       FaultProvider provider, Platform platform, SystemDescription system) {
     if (platform == Platform.IN_PROCESS_SIMULATOR) {
-      return Optional.of("nothing from outside reaches the simulated nodes of " + system.name());
+      return Optional.of(
+          "custom faults cannot reach the in-process simulated nodes of " + system.name());
     }
     if (platform == Platform.EXISTING && provider instanceof Maintenance) {
       return Optional.of("maintenance would affect other applications on an existing cluster");
@@ -304,7 +305,7 @@ public final class ClusterFaults implements CustomFaults {
         .thenCompose(hasEnded -> awaitCleared(registered, node, hasEnded, MAX_POLLS))
         .thenApply(isOver -> {
           if (!isOver) {
-            throw new FaultFailedException("it still shows at " + node.name());
+            throw new FaultFailedException("its probe still detects the fault on " + node.name());
           }
           return true;
         });
@@ -382,7 +383,8 @@ public final class ClusterFaults implements CustomFaults {
             .injections()
             .get(registered.offer().reach() == Reach.CLUSTER ? CLUSTER_WIDE : node);
     if (injection == null || !injection.failure.isEmpty()) {
-      String reason = injection == null ? "it is over" : "it did not begin: " + injection.failure;
+      String reason =
+          injection == null ? "it is over" : "the fault could not be started: " + injection.failure;
       return CompletableFuture.completedFuture(new ProbeResult(false, reason));
     }
     return firstRunningNode(registered, injection.nodes)
@@ -391,10 +393,11 @@ public final class ClusterFaults implements CustomFaults {
         .handle((hasEffect, error) ->
             error != null
                 ? new ProbeResult(
-                    false, "its probe does not show it: " + StageFailure.message(error))
+                    false, "its probe did not detect the fault: " + StageFailure.message(error))
                 : hasEffect
                     .map(effect ->
-                        new ProbeResult(effect, effect ? "" : "its probe does not show it"))
-                    .orElse(new ProbeResult(true, "it began; no probe tells more")));
+                        new ProbeResult(effect, effect ? "" : "its probe did not detect the fault"))
+                    .orElse(
+                        new ProbeResult(true, "the fault started, but has no probe to verify it")));
   }
 }

@@ -73,7 +73,7 @@ final class ClusterReconciler {
               true,
               (isConnected, onDone) ->
                   callCluster(
-                      name + (isConnected ? ": plugging in failed" : ": unplugging failed"),
+                      name + (isConnected ? ": reconnecting failed" : ": disconnecting failed"),
                       () -> isConnected ? cluster.reconnect(name) : cluster.disconnect(name),
                       onDone));
       clock =

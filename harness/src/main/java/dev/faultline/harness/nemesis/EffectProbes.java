@@ -167,7 +167,7 @@ final class EffectProbes {
   private <T> List<T> visible(Collection<T> all, Predicate<T> isObservable) {
     List<T> visible = all.stream().filter(isObservable).toList();
     if (visible.size() < all.size()) {
-      skipReasons.add("other faults hid it");
+      skipReasons.add("other faults masked its effect");
     }
     return visible;
   }
@@ -188,7 +188,7 @@ final class EffectProbes {
   private boolean leavesTimeFor(Duration deadline) {
     boolean isEnough = deadline.multipliedBy(2).plus(roundInterval).compareTo(duration) <= 0;
     if (!isEnough) {
-      skipReasons.add("it was too short to be seen");
+      skipReasons.add("it was too short to verify");
     }
     return isEnough;
   }

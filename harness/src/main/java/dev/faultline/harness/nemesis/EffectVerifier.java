@@ -193,12 +193,12 @@ final class EffectVerifier {
           !effectProbes.skipReasons().isEmpty()
               ? String.join(", or ", effectProbes.skipReasons())
               : probesSent == 0
-                  ? "there was no node and no link for it to touch"
-                  : "none of " + probesSent + " probes told anything of it";
+                  ? "it had no node or link to affect"
+                  : "none of " + probesSent + " probes gave a conclusive result";
       case INEFFECTIVE ->
           fault.fault().kind() instanceof CustomFault
               ? lastContradiction // The custom probe's message already gives the reason.
-              : "not seen by " + probesSent + " probes; " + lastContradiction;
+              : "no effect was observed by " + probesSent + " probes; " + lastContradiction;
     };
   }
 }

@@ -67,7 +67,7 @@ final class HealCheck {
     for (String node : new TreeSet<>(nodes)) {
       subjects.add(
           new Subject(
-              node + " is not seen to run",
+              node + " is not confirmed to be running",
               () -> cluster.condition(node).thenApply(NodeCondition.RUNNING::equals),
               visibility -> exited.contains(node) || !visibility.shouldBeRunning(node)));
     }
@@ -75,7 +75,7 @@ final class HealCheck {
         new TreeSet<>(reconnected).stream().filter(context.access::reportsStatus).toList()) {
       subjects.add(
           new Subject(
-              node + " does not say how it stands",
+              node + " does not answer status queries",
               () -> cluster.status(node).thenApply(unused -> true),
               unused -> exited.contains(node) || !context.reconciler.faults().shouldRespond(node)));
     }

@@ -156,7 +156,7 @@ final class StateInjector extends Injector {
     if (currentVerifier == null) {
       step.recordEffect(
           stopReason.isEmpty() && !isMembershipChange() ? Effect.INEFFECTIVE : Effect.SKIPPED,
-          "it was not in place before its time was up");
+          "its duration elapsed before it was applied");
     } else if (currentVerifier.effect() == Effect.PENDING) {
       currentVerifier.stop();
       if (currentVerifier.isConfirmedByProbes()) {
@@ -174,7 +174,7 @@ final class StateInjector extends Injector {
         result -> {
           if (step.record().effect() != Effect.EFFECTIVE && wasInExpectedCondition(fault)) {
             step.setOutcome(
-                fault.targets(), Effect.EFFECTIVE, "seen when its nodes were brought back");
+                fault.targets(), Effect.EFFECTIVE, "confirmed when its nodes were restored");
           }
           onRemoved.accept(result);
         });

@@ -292,7 +292,7 @@ class ClusterFaultsTest {
     fault.failing.add("begin");
     FaultRecord record = run(fault, step("f1", 1, 3, fault, "n2")).getFirst();
     assertThat(record.effect()).isEqualTo(Effect.INEFFECTIVE);
-    assertThat(record.detail()).contains("it did not begin: no permission to begin");
+    assertThat(record.detail()).contains("the fault could not be started: no permission to begin");
     assertThat(fault.acts).containsExactly("begin n2", "end n2");
   }
 
@@ -307,7 +307,7 @@ class ClusterFaultsTest {
         };
     FaultRecord record = run(fault, step("f1", 1, 3, fault, "n2")).getFirst();
     assertThat(record.effect()).isEqualTo(Effect.INEFFECTIVE);
-    assertThat(record.detail()).contains("its probe does not show it");
+    assertThat(record.detail()).contains("its probe did not detect the fault");
   }
 
   @Test
@@ -316,7 +316,7 @@ class ClusterFaultsTest {
     fault.hasProbe = false;
     FaultRecord record = run(fault, step("f1", 1, 3, fault, "n2")).getFirst();
     assertThat(record.effect()).isEqualTo(Effect.EFFECTIVE);
-    assertThat(record.detail()).contains("it began; no probe tells more");
+    assertThat(record.detail()).contains("the fault started, but has no probe to verify it");
   }
 
   @Test

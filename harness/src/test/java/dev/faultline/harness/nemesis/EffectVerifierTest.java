@@ -118,7 +118,7 @@ class EffectVerifierTest {
     assertThat(effects(runner)).containsExactly(Effect.EFFECTIVE, Effect.SKIPPED);
     assertThat(runner.records().getLast().detail())
         .as("no other fault is there to blame")
-        .matches(".*; none of \\d+ probes told anything of it");
+        .matches(".*; none of \\d+ probes gave a conclusive result");
   }
 
   @Test
@@ -150,7 +150,7 @@ class EffectVerifierTest {
     loop.runFor(Duration.ofSeconds(5));
     cluster.pretending.add("shape");
     assertThat(effects(runner)).containsExactly(Effect.EFFECTIVE, Effect.SKIPPED);
-    assertThat(runner.records().getLast().detail()).endsWith("it was too short to be seen");
+    assertThat(runner.records().getLast().detail()).endsWith("it was too short to verify");
   }
 
   @Test
@@ -169,7 +169,7 @@ class EffectVerifierTest {
   void aLinkThatIsCutAlreadyProvesNoSecondPartition() {
     PlanRunner runner = begin(at("a", 1, 40, isolate()), at("b", 10, 5, isolate()));
     assertThat(effects(runner)).containsExactly(Effect.EFFECTIVE, Effect.SKIPPED);
-    assertThat(runner.records().getLast().detail()).endsWith("other faults hid it");
+    assertThat(runner.records().getLast().detail()).endsWith("other faults masked its effect");
   }
 
   @Test

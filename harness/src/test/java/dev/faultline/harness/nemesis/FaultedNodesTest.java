@@ -78,7 +78,7 @@ class FaultedNodesTest extends PlansOnACluster {
     result(runner);
     CompletableFuture<List<String>> healed = runner.healAll().toCompletableFuture();
     loop.runFor(Duration.ofMinutes(5));
-    assertThat(healed.join()).contains("n2 is not seen to run");
+    assertThat(healed.join()).contains("n2 is not confirmed to be running");
     assertThat(runner.failedActions()).isEmpty();
   }
 

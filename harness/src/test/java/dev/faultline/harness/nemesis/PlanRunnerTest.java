@@ -209,7 +209,7 @@ class PlanRunnerTest extends PlansOnACluster {
         .contains(
             "links could not be shaped: proxy gone",
             "n2: start failed: no answer within 10000 ms",
-            "n2 is not seen to run",
+            "n2 is not confirmed to be running",
             "n1->n3 does not answer");
     assertThat(story).noneMatch(line -> line.contains("healed"));
   }

@@ -61,8 +61,8 @@ record FaultPattern(List<Part> parts) {
   }
 
   /**
-   * Returns the known patterns that the cluster supports and that use only {@code kinds}, the
-   * kinds requested without a variant. The most revealing come first.
+   * Returns the known patterns that the cluster supports and that use only {@code kinds}, the kinds
+   * requested without a variant. The most revealing come first.
    */
   static List<FaultPattern> knownPatterns(
       Set<FaultKind> kinds, SupportedFaults supported, boolean includeStaggeredRestarts) {
@@ -158,13 +158,12 @@ record FaultPattern(List<Part> parts) {
   }
 
   /**
-   * Chooses the patterns with which a plan begins. Known patterns come first, each once,
-   * because a short run has room for few faults and random choice would rarely hit them. Every
-   * requested fault occurs in at least one pattern, and further known ones are added while there
-   * is room.
+   * Chooses the patterns with which a plan begins. Known patterns come first, each once, because a
+   * short run has room for few faults and random choice would rarely hit them. Every requested
+   * fault occurs in at least one pattern, and further known ones are added while there is room.
    *
-   * @return an empty list if no known pattern applies to the kinds requested without a variant,
-   *     or if not all requested faults fit
+   * @return an empty list if no known pattern applies to the kinds requested without a variant, or
+   *     if not all requested faults fit
    */
   static List<FaultPattern> chooseOpening(
       RandomGenerator random,
@@ -207,9 +206,7 @@ record FaultPattern(List<Part> parts) {
     return shuffleSlowRecoveryLast(random, chosen);
   }
 
-  /**
-   * Shuffles the patterns, but puts last those from which the cluster needs seconds to recover.
-   */
+  /** Shuffles the patterns, but puts last those from which the cluster needs seconds to recover. */
   private static List<FaultPattern> shuffleSlowRecoveryLast(
       RandomGenerator random, List<FaultPattern> chosen) {
     List<FaultPattern> order = new ArrayList<>(chosen);

@@ -131,9 +131,7 @@ public final class PlanGenerator {
     return new GeneratedPlan(new FaultPlan(numberedSteps()), missing);
   }
 
-  /**
-   * Returns the time in nanoseconds that a pattern of the opening takes at the requested rate.
-   */
+  /** Returns the time in nanoseconds that a pattern of the opening takes at the requested rate. */
   private long slotNanos(FaultPattern pattern) {
     return Math.max(
         settings.interval().toNanos() / settings.kinds().size(),

@@ -1,5 +1,6 @@
 package dev.faultline.results.compat;
 
+import dev.faultline.checkers.compat.StoredObservations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -133,7 +134,7 @@ public final class LegacyReasons {
 
   /** Returns {@code summary} in its earlier wording; unchanged if it was never reworded. */
   public static String toLegacyWording(String summary) {
-    String legacy = summary;
+    String legacy = StoredObservations.toStored(summary);
     for (Rewording rewording : REWORDINGS) {
       legacy = rewording.current().matcher(legacy).replaceAll(rewording.legacy());
     }

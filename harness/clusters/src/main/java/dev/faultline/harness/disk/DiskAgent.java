@@ -164,7 +164,13 @@ public final class DiskAgent {
 
   /** Encodes {@code state} for requests and responses. */
   public static String encode(DiskState state) {
-    return state.syncDelay() + " " + state.full() + " " + state.failing() + " " + state.losesUnsyncedWrites();
+    return state.syncDelay()
+        + " "
+        + state.full()
+        + " "
+        + state.failing()
+        + " "
+        + state.losesUnsyncedWrites();
   }
 
   /** Decodes a state that {@link #encode} encoded. */

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run.events;
 
+import dev.faultline.checkers.compat.StoredObservations;
 import dev.faultline.checkers.faults.FaultAttributes;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.checkers.faults.FaultWindows;
@@ -202,7 +203,7 @@ public final class FaultReporter implements FaultLog {
     value.put("detail", Json.of(detail(attributes, fault.targets())));
     value.putAll(attributes.members());
     if (!fault.detail().isEmpty()) {
-      value.put("seen", Json.of(fault.detail()));
+      value.put(StoredObservations.MEMBER, Json.of(StoredObservations.toStored(fault.detail())));
     }
     Long appliedNanos = appliedNanosById.get(fault.id());
     if (appliedNanos != null) {

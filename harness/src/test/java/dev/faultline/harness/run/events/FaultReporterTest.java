@@ -84,6 +84,15 @@ class FaultReporterTest {
   }
 
   @Test
+  void theHistoryKeepsTheReleasedWordingOfAnObservation() {
+    reporter.stopped(isolatedLeader(Effect.SKIPPED, "other faults masked its effect"));
+
+    assertThat(((Json.Obj) history.getFirst().value()).members())
+        .containsEntry("seen", Json.of("other faults hid it"));
+    assertThat(screen).singleElement().asString().endsWith("(other faults masked its effect)");
+  }
+
+  @Test
   void theLedgerListsActiveFaults() {
     reporter.started(isolatedLeader(Effect.PENDING, ""));
     reporter.healed("f1");
