@@ -2,7 +2,6 @@ package dev.faultline.harness.hunt;
 
 import static dev.faultline.harness.hunt.RunDraft.specs;
 import static dev.faultline.nemeses.fault.StandardFault.DISK;
-import static dev.faultline.nemeses.fault.StandardFault.MEMBER;
 
 import com.google.common.collect.Maps;
 import dev.faultline.harness.UserError;
@@ -59,7 +58,7 @@ record Exclusions(List<String> names) implements Strategy {
         space.variants(),
         space.maintenance().stream().filter(this::permitsFault).toList(),
         space.isLinuxProgram(),
-        space.changesMembers() && permits(MEMBER.label()),
+        space.occasionalFaults().stream().filter(fault -> permits(fault.kind().label())).toList(),
         workloads);
   }
 
@@ -81,9 +80,10 @@ record Exclusions(List<String> names) implements Strategy {
           .forEach(operation -> known.add(workload + ":" + operation));
     } else {
       space.faults().keySet().forEach(kind -> known.add(kind.label()));
-      Stream.of(space.diskFaults(), space.maintenance(), specs(DISK, MEMBER))
+      Stream.of(space.diskFaults(), space.maintenance(), specs(DISK))
           .flatMap(List::stream)
           .forEach(fault -> known.add(fault.toString()));
+      OccasionalFault.ALL.forEach(fault -> known.add(fault.kind().label()));
     }
     if (!known.contains(name)) {
       throw new UserError(

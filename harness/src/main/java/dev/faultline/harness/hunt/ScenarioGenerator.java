@@ -1,9 +1,7 @@
 package dev.faultline.harness.hunt;
 
 import static dev.faultline.harness.hunt.RunDraft.specs;
-import static dev.faultline.nemeses.fault.StandardFault.CORRUPT;
 import static dev.faultline.nemeses.fault.StandardFault.KILL;
-import static dev.faultline.nemeses.fault.StandardFault.MEMBER;
 import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
 import static java.time.Duration.ofMillis;
 
@@ -43,9 +41,6 @@ public final class ScenarioGenerator {
       GivenOptions.NONE.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED);
 
   private static final List<FaultSpec> SINGLE_NODE_FAULTS = specs(KILL, PAUSE);
-
-  /** One in this many runs also changes the membership, if the system supports that. */
-  private static final int MEMBER_CHANGES_ONE_IN = 6;
 
   private static final List<SimulatorFault> JAVA_SERVER_FAULTS =
       List.of(
@@ -91,9 +86,7 @@ public final class ScenarioGenerator {
     if (!space.maintenance().isEmpty()) {
       all.add(new MaintenanceMix(space.maintenance()));
     }
-    if (space.changesMembers()) {
-      all.add(ScenarioGenerator::changeMembers);
-    }
+    all.addAll(space.occasionalFaults());
     if (space.isLinuxProgram() && space.allows(KILL)) {
       all.add(ScenarioGenerator::restartAtEnd);
     }
@@ -218,15 +211,6 @@ public final class ScenarioGenerator {
             Stream.of(SimulatorFault.values())
                 .filter(fault -> !SimulatorFault.OPT_IN.contains(fault))
                 .toList());
-  }
-
-  private static void changeMembers(RunDraft run) {
-    if (run.random("members").nextInt(MEMBER_CHANGES_ONE_IN) == 0
-        && !run.hasOneNode()
-        && !run.hasEndCondition()
-        && run.addedFaults().stream().noneMatch(fault -> fault.kind() == CORRUPT)) {
-      run.addFault(MEMBER.any());
-    }
   }
 
   /**

@@ -66,7 +66,7 @@ record SearchSpace(
     SystemVariants variants,
     List<FaultSpec> maintenance,
     boolean isLinuxProgram,
-    boolean changesMembers,
+    List<OccasionalFault> occasionalFaults,
     Map<String, Set<String>> workloads) {
 
   static final List<FaultSpec> FAULTS =
@@ -118,8 +118,7 @@ record SearchSpace(
         variants,
         maintenance(requested, scenario),
         isLinuxProgram,
-        // An upgrade relies on a fixed set of members.
-        scenario.upgrade().target().isEmpty() && supports(requested, MEMBER.any()),
+        occasionalFaults(requested, scenario),
         workloads(requested, scenario, given));
   }
 
@@ -162,6 +161,14 @@ record SearchSpace(
     return Stream.of(LEADER_DISK_STALL, POWER_CUT)
         .filter(fault -> mayLosePower || !fault.equals(POWER_CUT))
         .filter(fault -> supports(requested, fault))
+        .toList();
+  }
+
+  private static List<OccasionalFault> occasionalFaults(GivenOptions requested, Scenario scenario) {
+    return OccasionalFault.ALL.stream()
+        // An upgrade relies on a fixed set of members.
+        .filter(fault -> fault.kind() != MEMBER || scenario.upgrade().target().isEmpty())
+        .filter(fault -> supports(requested, fault.kind().any()))
         .toList();
   }
 
@@ -271,7 +278,11 @@ record SearchSpace(
         variants.inCommonWith(other.variants),
         maintenance.stream().filter(other.maintenance::contains).toList(),
         isLinuxProgram && other.isLinuxProgram,
-        changesMembers && other.changesMembers,
+        occasionalFaults.stream().filter(other.occasionalFaults::contains).toList(),
         workloads);
+  }
+
+  boolean changesMembers() {
+    return occasionalFaults.stream().anyMatch(fault -> fault.kind() == MEMBER);
   }
 }
