@@ -97,7 +97,7 @@ class RolesIT {
       """
       http: {}
       operations: {fetch: {do: GET /one}}
-      rules: {is-one: {ask: GET /one, always: 1}}
+      rules: {is-one: {ask: GET /one, always: 1}, stored: {role: db, ask: GET /one, recovered: 1}}
       run: {rate: 10, duration: 4s, timeout: 3s}
       """;
 
