@@ -32,8 +32,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A scenario file is a flat YAML mapping. A list is equivalent to its elements separated by
  * commas.
+ *
+ * @param systemCache shared by all options that derive from the same {@code --system}. It does not
+ *     affect equality
  */
-public record GivenOptions(Map<ScenarioKey<?>, RawValue> options) {
+public record GivenOptions(Map<ScenarioKey<?>, RawValue> options, SystemCache systemCache) {
 
   public static final GivenOptions NONE = new GivenOptions(Map.of());
 
@@ -94,6 +97,20 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options) {
     options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
   }
 
+  public GivenOptions(Map<ScenarioKey<?>, RawValue> options) {
+    this(options, new SystemCache());
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof GivenOptions given && options.equals(given.options);
+  }
+
+  @Override
+  public int hashCode() {
+    return options.hashCode();
+  }
+
   public static GivenOptions ofOptions(Map<ScenarioKey<?>, String> options) {
     Map<ScenarioKey<?>, RawValue> given = new LinkedHashMap<>();
     options.forEach((key, text) -> given.put(key, new RawValue(text, "--" + key.word())));
@@ -152,8 +169,9 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options) {
    */
   public GivenOptions withDefaultsOf(SystemChoice system) {
     return switch (system) {
-      case SystemChoice.BuiltIn builtIn -> withDefaultsOf(builtIn.path(), /* isBuiltIn= */ true);
-      case SystemChoice.DefinitionFile file -> withDefaultsOf(file.path(), /* isBuiltIn= */ false);
+      case SystemChoice.BuiltIn builtIn -> withDefaultsOf(builtIn.content(), /* isBuiltIn= */ true);
+      case SystemChoice.DefinitionFile file ->
+          withDefaultsOf(file.content(), /* isBuiltIn= */ false);
       case SystemChoice.Composed composed -> withDefaultsOf(composed.compose());
       case SystemChoice.Registered unused -> this;
       case SystemChoice.JavaClass unused -> this;
@@ -161,27 +179,21 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options) {
     };
   }
 
-  private GivenOptions withDefaultsOf(Path file, boolean isBuiltIn) {
-    if (!Files.isRegularFile(file)) {
-      return this;
+  private GivenOptions withDefaultsOf(SystemFile file, boolean isBuiltIn) {
+    Optional<YamlNode> run = file.runDefaults();
+    GivenOptions all =
+        run.isEmpty() ? this : of(run.get(), "'run'", file.path()).overlaidWith(this);
+    if (isBuiltIn
+        && ClusterSettings.CLUSTER.read(all) == ClusterKind.EXISTING
+        && !options.containsKey(FaultSettings.FAULTS)) {
+      // Never break an existing cluster by default.
+      return all.with(FaultSettings.FAULTS, FaultSettings.NONE);
     }
-    try {
-      Optional<YamlNode> run = SystemFile.runDefaults(file);
-      GivenOptions all = run.isEmpty() ? this : of(run.get(), "'run'", file).overlaidWith(this);
-      if (isBuiltIn
-          && ClusterSettings.CLUSTER.read(all) == ClusterKind.EXISTING
-          && !options.containsKey(FaultSettings.FAULTS)) {
-        // Never break an existing cluster by default.
-        return all.with(FaultSettings.FAULTS, FaultSettings.NONE);
-      }
-      return all.options.containsKey(FaultSettings.FAULTS)
-              || ClusterSettings.CLUSTER.read(all) != ClusterKind.PROCESS
-              || !SystemFile.hasDirectPeers(file)
-          ? all
-          : all.with(FaultSettings.FAULTS, FaultSettings.NON_NETWORK_DEFAULTS);
-    } catch (IOException unused) {
-      return this; // Loading the system reports the error.
-    }
+    return all.options.containsKey(FaultSettings.FAULTS)
+            || ClusterSettings.CLUSTER.read(all) != ClusterKind.PROCESS
+            || !file.hasDirectPeers()
+        ? all
+        : all.with(FaultSettings.FAULTS, FaultSettings.NON_NETWORK_DEFAULTS);
   }
 
   /**
@@ -245,13 +257,21 @@ public record GivenOptions(Map<ScenarioKey<?>, RawValue> options) {
 
   /** Returns a copy without the keys that match {@code isRemoved}. */
   public GivenOptions withoutAll(Predicate<ScenarioKey<?>> isRemoved) {
-    return new GivenOptions(Maps.filterKeys(options, key -> !isRemoved.test(key)));
+    return derive(Maps.filterKeys(options, key -> !isRemoved.test(key)));
   }
 
   public GivenOptions overlaidWith(GivenOptions overrides) {
     Map<ScenarioKey<?>, RawValue> merged = new LinkedHashMap<>(options);
     merged.putAll(overrides.options);
-    return new GivenOptions(merged);
+    return (overrides.options.containsKey(ClusterSettings.SYSTEM) ? overrides : this)
+        .derive(merged);
+  }
+
+  /** Options that name no system, such as the constant {@link #NONE}, pass on no cache. */
+  private GivenOptions derive(Map<ScenarioKey<?>, RawValue> changed) {
+    return changed.containsKey(ClusterSettings.SYSTEM)
+        ? new GivenOptions(changed, systemCache)
+        : new GivenOptions(changed);
   }
 
   public GivenOptions without(ScenarioKey<?> key) {

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param values the value of each built-in key, by its name
  * @param system the resolved value of {@code --system}. It does not affect equality
+ * @param systemCache what has been loaded of that system. It does not affect equality
  * @param pluginOptions the options that only workloads in plugins define
  * @param filePositions the file position of each key, for errors that are detected later. It does
  *     not affect equality
@@ -46,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 public record Scenario(
     Map<String, Object> values,
     SystemChoice system,
+    SystemCache systemCache,
     GivenOptions pluginOptions,
     Map<String, String> filePositions,
     Optional<GivenOptions> provisionalOptions) {
@@ -178,14 +180,13 @@ public record Scenario(
    * @throws UserError if a value is invalid, or two values conflict
    */
   public static Scenario resolve(GivenOptions requested) {
-    String name = ClusterSettings.SYSTEM.read(requested);
-    SystemChoice system = SystemChoice.of(name, requested);
+    SystemChoice system = requested.systemCache().choose(requested);
     GivenOptions given = requested.withDefaultsOf(system);
     if (system instanceof SystemChoice.Composed
         && !given
             .text(ClusterSettings.ARGUMENTS)
             .equals(requested.text(ClusterSettings.ARGUMENTS))) {
-      system = SystemChoice.of(name, given); // The file's run defaults set its variables.
+      system = requested.systemCache().choose(given); // The file's run defaults set its variables.
     }
     if (system instanceof SystemChoice.Composed(ComposeFile compose)
         && given.text(ClusterSettings.SERVICES).isEmpty()) {
@@ -237,6 +238,7 @@ public record Scenario(
     return new Scenario(
         changed,
         system,
+        systemCache,
         pluginOptions,
         filePositions,
         provisionalOptions.map(given -> given.with(FaultSettings.PLAN, source.text())));
@@ -255,7 +257,12 @@ public record Scenario(
     }
     Scenario scenario =
         new Scenario(
-            values, system, given.pluginOptions(), given.filePositions(), provisionalOptions);
+            values,
+            system,
+            given.systemCache(),
+            given.pluginOptions(),
+            given.filePositions(),
+            provisionalOptions);
     if (!scenario.pluginOptions.options().isEmpty() && scenario.cluster().plugins().isEmpty()) {
       WorkloadCatalog.ofClassPath().rejectUnknownKeys(scenario.pluginOptions);
     }
@@ -295,7 +302,7 @@ public record Scenario(
   }
 
   Scenario withPluginOptions(GivenOptions others) {
-    return new Scenario(values, system, others, filePositions, provisionalOptions);
+    return new Scenario(values, system, systemCache, others, filePositions, provisionalOptions);
   }
 
   /** Returns {@code error} with the file position of its key, if that key was set in a file. */

@@ -1,6 +1,7 @@
 package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.RoleLayout;
@@ -29,20 +30,9 @@ public sealed interface SystemChoice {
     };
   }
 
-  /**
-   * Returns the roles that the system's file declares. Empty if it has none or cannot be read,
-   * which is reported when a run loads it.
-   *
-   * @throws UserError if the roles are invalid
-   */
+  /** Returns the roles that a system file declares; empty for any other system. */
   default Optional<RoleLayout> roles() {
-    try {
-      return this instanceof Composed || file().isEmpty()
-          ? Optional.empty()
-          : RoleLayout.read(file().get());
-    } catch (IOException unused) {
-      return Optional.empty();
-    }
+    return Optional.empty();
   }
 
   /** Returns those of the cluster's {@code nodes} that the workload's clients connect to. */
@@ -65,7 +55,16 @@ public sealed interface SystemChoice {
    *
    * @param name the name, with an optional version, such as {@code zookeeper:3.9.3}
    */
-  record BuiltIn(String name, Path path) implements SystemChoice {}
+  record BuiltIn(String name, SystemFile content) implements SystemChoice {
+    public Path path() {
+      return content.path();
+    }
+
+    @Override
+    public Optional<RoleLayout> roles() {
+      return content.roles();
+    }
+  }
 
   /** A file that the user specified by its path. */
   sealed interface UserFile extends SystemChoice {
@@ -78,8 +77,18 @@ public sealed interface SystemChoice {
     }
   }
 
-  /** A system file, which may not exist. */
-  record DefinitionFile(Path path) implements UserFile {}
+  /** A system file, already parsed. */
+  record DefinitionFile(SystemFile content) implements UserFile {
+    @Override
+    public Path path() {
+      return content.path();
+    }
+
+    @Override
+    public Optional<RoleLayout> roles() {
+      return content.roles();
+    }
+  }
 
   /** A Docker Compose file, already parsed. */
   record Composed(ComposeFile compose) implements UserFile {
@@ -89,7 +98,7 @@ public sealed interface SystemChoice {
     }
   }
 
-  /** A file that exists, but that cannot be read or refers to one that cannot. */
+  /** A file that is missing, cannot be read, or refers to one that cannot. */
   record Unreadable(Path path, IOException cause) implements UserFile {}
 
   /**
@@ -102,9 +111,10 @@ public sealed interface SystemChoice {
     if (SystemFile.isFilePath(system)) {
       Path path = Path.of(system);
       try {
-        return ComposeFile.readIfCompose(path, ClusterSettings.ARGUMENTS.read(options))
+        YamlNode content = YamlNode.read(path);
+        return ComposeFile.readIfCompose(path, content, ClusterSettings.ARGUMENTS.read(options))
             .<SystemChoice>map(Composed::new)
-            .orElseGet(() -> new DefinitionFile(path));
+            .orElseGet(() -> new DefinitionFile(new SystemFile(path, content)));
       } catch (IOException e) {
         return new Unreadable(path, e);
       }
@@ -112,8 +122,13 @@ public sealed interface SystemChoice {
     if (JavaClass.NAME.matcher(system).matches()) {
       return new JavaClass(system);
     }
-    return BuiltInSystems.file(system)
-        .<SystemChoice>map(path -> new BuiltIn(system, path))
-        .orElseGet(() -> new Registered(system));
+    Optional<Path> builtIn = BuiltInSystems.file(system);
+    try {
+      return builtIn.isPresent()
+          ? new BuiltIn(system, SystemFile.parse(builtIn.get()))
+          : new Registered(system);
+    } catch (IOException e) {
+      return new Unreadable(builtIn.orElseThrow(), e);
+    }
   }
 }

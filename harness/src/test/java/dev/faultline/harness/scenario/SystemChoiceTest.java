@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.compose.Service;
+import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,16 +30,41 @@ class SystemChoiceTest {
   @Test
   void theExtensionOfAFileMayBeInUpperCase() {
     Path file = directory.resolve("shop.YAML");
-    assertThat(scenario(file.toString()).system()).isEqualTo(new SystemChoice.DefinitionFile(file));
-    assertThat(new SystemChoice.DefinitionFile(file).baseName()).isEqualTo("shop");
+    assertThat(scenario(file.toString()).system())
+        .isInstanceOfSatisfying(
+            SystemChoice.UserFile.class, system -> assertThat(system.baseName()).isEqualTo("shop"));
   }
 
   @Test
   void aMissingFileResolvesSoThatItsStoredRunsCanBeAnalyzed() {
     Path missing = directory.resolve("gone.yml");
     assertThat(scenario(missing.toString()).system())
-        .isEqualTo(new SystemChoice.DefinitionFile(missing));
-    assertThat(new SystemChoice.DefinitionFile(missing).baseName()).isEqualTo("gone");
+        .isInstanceOfSatisfying(
+            SystemChoice.Unreadable.class,
+            system -> assertThat(system.baseName()).isEqualTo("gone"));
+  }
+
+  @Test
+  void scenariosFromTheSameOptionsShareOneLoadedSystem() throws IOException {
+    Path file = write("{name: first, roles: {db: {program: sh, count: 2}}, api: none}");
+    GivenOptions options = GivenOptions.NONE.with(ClusterSettings.SYSTEM, file.toString());
+    SystemDescription first = describe(options);
+    write("{name: second, program: sh, peers: direct}");
+
+    GivenOptions derived = options.with(Scenario.SEED, "2").without(Scenario.NAME);
+    assertThat(describe(derived)).isSameAs(first);
+    try (RunSetup run = RunSetup.of(Scenario.resolve(derived))) {
+      assertThat(run.request().system().layout().nodes()).containsExactly("db1", "db2");
+      assertThat(run.request().system().driver()).isNotSameAs(first.driver());
+    }
+    assertThat(describe(options.with(ClusterSettings.ARGUMENTS, "a=b"))).isNotSameAs(first);
+    assertThat(describe(options.with(ClusterSettings.SYSTEM, file.toString())).name())
+        .isEqualTo("second");
+    assertThat(describe(options.without(ClusterSettings.SYSTEM)).name()).isEqualTo("raft");
+  }
+
+  private static SystemDescription describe(GivenOptions options) {
+    return RunSetup.querySystem(Scenario.resolve(options), system -> system);
   }
 
   @Test

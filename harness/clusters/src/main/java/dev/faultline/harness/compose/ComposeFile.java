@@ -69,15 +69,13 @@ public record ComposeFile(
   }
 
   /**
-   * {@linkplain #read Reads} {@code file} if it is a Compose file. Returns empty if it is missing,
-   * or has no {@code services} and is therefore a Faultline system file.
+   * Like {@link #read}, for the parsed {@code content} of a file. Returns empty if it has no {@code
+   * services} and is therefore a Faultline system file.
    */
-  public static Optional<ComposeFile> readIfCompose(Path file, List<String> arguments)
-      throws IOException {
-    return Files.isRegularFile(file)
-            && YamlNode.read(file) instanceof YamlNode.Mapping content
-            && content.value(SERVICES).isPresent()
-        ? Optional.of(of(file, content, arguments))
+  public static Optional<ComposeFile> readIfCompose(
+      Path file, YamlNode content, List<String> arguments) throws IOException {
+    return content instanceof YamlNode.Mapping keys && keys.value(SERVICES).isPresent()
+        ? Optional.of(of(file, keys, arguments))
         : Optional.empty();
   }
 

@@ -10,7 +10,7 @@ import dev.faultline.harness.cluster.NodeProvisioning;
 import dev.faultline.harness.disk.DiskAgent;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.file.RoleLayout;
+import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.harness.system.model.MembershipChanges;
 import java.io.File;
 import java.io.IOException;
@@ -81,7 +81,9 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
     List<Path> files = new ArrayList<>();
     if (settings.systemFile().isPresent()) {
       files.add(settings.systemFile().get());
-      RoleLayout.read(files.getFirst()).ifPresent(roles -> files.addAll(roles.includedFiles()));
+      SystemFile.parse(files.getFirst())
+          .roles()
+          .ifPresent(roles -> files.addAll(roles.includedFiles()));
     }
     return files.stream()
         .map(file -> file.toAbsolutePath().normalize().resolveSibling(""))

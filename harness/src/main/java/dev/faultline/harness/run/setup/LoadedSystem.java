@@ -12,6 +12,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SystemCache;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
@@ -55,10 +56,7 @@ import java.util.stream.Collectors;
 
 /**
  * The system that a scenario names and the available workloads, together with the class loader of
- * the user's plugins. Close it when none of the plugins' classes is in use any more.
- *
- * <p>The system and the workloads must share one class loader, because clients identify an
- * operation by its class.
+ * the user's plugins.
  *
  * @param plan the user's fault plan, if any; kept here because a pipe can be read only once
  */
@@ -73,21 +71,44 @@ record LoadedSystem(
   private static final String MEMBERSHIP_ARGUMENT = "members=true";
 
   /**
-   * Loads the system of {@code scenario}.
+   * Loads the system of {@code scenario} for one run, which must close it. Each run gets its own
+   * instances of drivers and plugins, so that their state cannot affect another run.
    *
    * @throws UserError if the system does not exist or does not accept the scenario's options
    */
   static LoadedSystem of(Scenario scenario) {
+    Optional<FaultPlan> plan = planOf(scenario);
+    return of(load(scenario, plan), plan);
+  }
+
+  private static LoadedSystem of(SystemCache.Instance loaded, Optional<FaultPlan> plan) {
+    return new LoadedSystem(loaded.system(), loaded.workloads(), plan, loaded.plugins());
+  }
+
+  /** Returns the system that all queries about {@code scenario} share. It must not be closed. */
+  static LoadedSystem shared(Scenario scenario) {
     ClusterSettings cluster = scenario.cluster();
-    URLClassLoader plugins = Plugins.loader(cluster.plugins());
+    Optional<FaultPlan> plan = planOf(scenario);
+    SystemCache.Settings settings =
+        new SystemCache.Settings(cluster.plugins(), arguments(scenario, plan), cluster.nodeNames());
+    return of(scenario.systemCache().instance(settings, () -> load(scenario, plan)), plan);
+  }
+
+  private static Optional<FaultPlan> planOf(Scenario scenario) {
     try {
-      Optional<FaultPlan> plan = scenario.faults().plan().map(PlanSource::plan);
-      return new LoadedSystem(
+      return scenario.faults().plan().map(PlanSource::plan);
+    } catch (UserError e) {
+      throw scenario.withFilePosition(e);
+    }
+  }
+
+  private static SystemCache.Instance load(Scenario scenario, Optional<FaultPlan> plan) {
+    List<Path> jars = scenario.cluster().plugins();
+    URLClassLoader plugins = Plugins.loader(jars);
+    try {
+      return new SystemCache.Instance(
           system(scenario, plan, Optional.empty(), plugins),
-          cluster.plugins().isEmpty()
-              ? WorkloadCatalog.ofClassPath()
-              : WorkloadCatalog.load(plugins),
-          plan,
+          jars.isEmpty() ? WorkloadCatalog.ofClassPath() : WorkloadCatalog.load(plugins),
           plugins);
     } catch (RuntimeException e) {
       close(plugins);
@@ -101,25 +122,30 @@ record LoadedSystem(
         system(scenario, plan, Optional.of(version), plugins), workloads, plan, plugins);
   }
 
-  private static SystemDescription system(
-      Scenario scenario, Optional<FaultPlan> plan, Optional<String> version, ClassLoader plugins) {
-    ClusterSettings cluster = scenario.cluster();
-    String name = cluster.system();
-    List<String> arguments = new ArrayList<>(cluster.options().arguments());
+  private static List<String> arguments(Scenario scenario, Optional<FaultPlan> plan) {
+    List<String> arguments = new ArrayList<>(scenario.cluster().options().arguments());
     if (RunSetup.isRequested(StandardFault.MEMBER, scenario)
         || plan.stream().anyMatch(given -> given.kinds().contains(StandardFault.MEMBER))) {
       arguments.addFirst(MEMBERSHIP_ARGUMENT); // The user's arguments come later and override it.
     }
+    return arguments;
+  }
+
+  private static SystemDescription system(
+      Scenario scenario, Optional<FaultPlan> plan, Optional<String> version, ClassLoader plugins) {
+    ClusterSettings cluster = scenario.cluster();
+    String name = cluster.system();
+    List<String> arguments = arguments(scenario, plan);
     try {
       return switch (scenario.system()) {
         case SystemChoice.Composed(var compose) -> compose.system(plugins);
-        case SystemChoice.DefinitionFile(Path file) ->
-            SystemFile.read(file, version, arguments, plugins);
+        case SystemChoice.DefinitionFile(SystemFile file) -> file.load(version, arguments, plugins);
         case SystemChoice.Unreadable file -> throw file.cause();
         case SystemChoice.JavaClass unused -> Systems.ofClass(name, cluster.nodeNames(), plugins);
         case SystemChoice.BuiltIn builtIn ->
-            SystemFile.read(
-                builtIn.path(), version.or(() -> BuiltInSystems.version(name)), arguments, plugins);
+            builtIn
+                .content()
+                .load(version.or(() -> BuiltInSystems.version(name)), arguments, plugins);
         case SystemChoice.Registered unused ->
             (cluster.plugins().isEmpty() ? Systems.ofClassPath() : Systems.discover(plugins))
                 .named(name, cluster.nodeNames());
@@ -239,7 +265,7 @@ record LoadedSystem(
     if (!known.isEmpty() && cluster.kind() != ClusterKind.DOCKER) {
       throw new UserError(
           "cluster",
-          "Compose services always run in containers; remove --cluster, and use 'campaign' instead of 'hunt'");
+          "Compose services always run in containers (--cluster docker); use 'campaign' instead of 'hunt', or write a system file with 'roles' to simulate them");
     }
   }
 

@@ -231,22 +231,15 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     return Optional.of(RunCertificates.forSimulation());
   }
 
-  /** Loads the system named {@code system} and applies {@code query} to it. */
-  static <T> T querySystem(String system, Function<SystemDescription, T> query) {
-    return querySystem(
-        Scenario.resolve(GivenOptions.ofOptions(Map.of(ClusterSettings.SYSTEM, system))), query);
-  }
-
+  /** Applies {@code query} to the system of {@code scenario}, which is loaded on first use. */
   public static <T> T querySystem(Scenario scenario, Function<SystemDescription, T> query) {
-    try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
-      return query.apply(loaded.system());
-    }
+    LoadedSystem loaded = LoadedSystem.shared(scenario);
+    return query.apply(loaded.system());
   }
 
   public static <T> T queryWorkload(Scenario scenario, Function<Workload, T> query) {
-    try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
-      return query.apply(loaded.workloads().choose(scenario).workload());
-    }
+    LoadedSystem loaded = LoadedSystem.shared(scenario);
+    return query.apply(loaded.workloads().choose(scenario).workload());
   }
 
   @Override
@@ -258,17 +251,16 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
    * Returns whether the built-in workload of {@code scenario} suits its clients, load and faults.
    */
   public static boolean supportsWorkload(Scenario scenario) {
-    try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
-      return scenario.load().commands().isEmpty()
-          && loaded
-              .workloads()
-              .createIfOptionsFit(scenario)
-              .filter(
-                  workload -> workload.functions().containsAll(scenario.load().skippedOperations()))
-              .filter(workload -> loaded.supportsOperations(workload, scenario))
-              .filter(workload -> !workload.trustsClocks() || !changesClockRates(scenario, loaded))
-              .isPresent();
-    }
+    LoadedSystem loaded = LoadedSystem.shared(scenario);
+    return scenario.load().commands().isEmpty()
+        && loaded
+            .workloads()
+            .createIfOptionsFit(scenario)
+            .filter(
+                workload -> workload.functions().containsAll(scenario.load().skippedOperations()))
+            .filter(workload -> loaded.supportsOperations(workload, scenario))
+            .filter(workload -> !workload.trustsClocks() || !changesClockRates(scenario, loaded))
+            .isPresent();
   }
 
   private static boolean changesClockRates(Scenario scenario, LoadedSystem loaded) {
@@ -284,10 +276,9 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
 
   /** Returns the faults that the cluster of {@code scenario} supports. */
   public static SupportedFaults supportedFaults(Scenario scenario) {
-    try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
-      FaultSetup cluster = FaultSetup.of(scenario, loaded.system(), loaded, false);
-      return cluster.supported(cluster.linkBackend());
-    }
+    LoadedSystem loaded = LoadedSystem.shared(scenario);
+    FaultSetup cluster = FaultSetup.of(scenario, loaded.system(), loaded, false);
+    return cluster.supported(cluster.linkBackend());
   }
 
   /**
@@ -298,21 +289,18 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
    */
   public static Optional<LinkBackend> commonLinkBackend(List<Scenario> scenarios) {
     Scenario first = scenarios.getFirst();
-    try (LoadedSystem system = LoadedSystem.of(first)) {
-      FaultSetup cluster = FaultSetup.of(first, system.system(), system, false);
-      List<LinkBackend> common = new ArrayList<>(cluster.availableBackends());
-      for (Scenario scenario : scenarios.subList(1, scenarios.size())) {
-        try (LoadedSystem other = LoadedSystem.of(scenario)) {
-          common.retainAll(
-              FaultSetup.of(scenario, other.system(), other, false).availableBackends());
-        }
-      }
-      // Compose services keep their preference: proxies see only the ports that they declare.
-      if (scenarios.stream().noneMatch(each -> each.system() instanceof SystemChoice.Composed)) {
-        common.sort(null);
-      }
-      return common.isEmpty() ? Optional.empty() : Optional.of(cluster.choose(common));
+    LoadedSystem system = LoadedSystem.shared(first);
+    FaultSetup cluster = FaultSetup.of(first, system.system(), system, false);
+    List<LinkBackend> common = new ArrayList<>(cluster.availableBackends());
+    for (Scenario scenario : scenarios.subList(1, scenarios.size())) {
+      LoadedSystem other = LoadedSystem.shared(scenario);
+      common.retainAll(FaultSetup.of(scenario, other.system(), other, false).availableBackends());
     }
+    // Compose services keep their preference: proxies see only the ports that they declare.
+    if (scenarios.stream().noneMatch(each -> each.system() instanceof SystemChoice.Composed)) {
+      common.sort(null);
+    }
+    return common.isEmpty() ? Optional.empty() : Optional.of(cluster.choose(common));
   }
 
   /**
@@ -322,9 +310,8 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
    * @throws UserError if the system cannot be simulated
    */
   public static <T> T querySimulator(Scenario scenario, Function<Simulator, T> query) {
-    try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
-      return query.apply(FaultSetup.simulator(scenario, loaded.system(), loaded));
-    }
+    LoadedSystem loaded = LoadedSystem.shared(scenario);
+    return query.apply(FaultSetup.simulator(scenario, loaded.system(), loaded));
   }
 
   /** Returns whether the system of {@code scenario} can be simulated, and passes {@code test}. */

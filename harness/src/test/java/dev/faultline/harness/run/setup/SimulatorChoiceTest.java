@@ -122,6 +122,6 @@ class SimulatorChoiceTest {
             ports: {server: 6379}
             """
                 .formatted(program));
-    return SystemFile.read(file, Optional.empty(), List.of(), getClass().getClassLoader());
+    return SystemFile.parse(file).load(Optional.empty(), List.of(), getClass().getClassLoader());
   }
 }

@@ -67,17 +67,6 @@ public final class RoleLayout {
     this.clients = clients;
   }
 
-  /**
-   * Reads the roles in {@code file}; empty if it declares none.
-   *
-   * @throws UserError if they are invalid
-   */
-  public static Optional<RoleLayout> read(Path file) throws IOException {
-    return YamlNode.read(file) instanceof YamlNode.Mapping system
-        ? of(file, system)
-        : Optional.empty();
-  }
-
   static Optional<RoleLayout> of(Path file, YamlNode.Mapping system) {
     if (system.value(ROLES).isEmpty()) {
       if (system.value(CLIENTS).isPresent()) {

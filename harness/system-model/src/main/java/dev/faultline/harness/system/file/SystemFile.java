@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reads systems under test from YAML system files. A system with a supported API needs no Java
- * code, only an executable or an image. {@code docs/reference/system-files.md} lists the keys.
+ * A parsed YAML system file. Immutable. A system with a supported API needs no Java code, only an
+ * executable or an image. {@code docs/reference/system-files.md} lists the keys.
  */
 public final class SystemFile {
 
@@ -67,7 +67,36 @@ public final class SystemFile {
           "libraries",
           "client");
 
-  private SystemFile() {}
+  private final Path path;
+  private final YamlNode content;
+  private final Optional<RoleLayout> roles;
+
+  /**
+   * Creates the file at {@code path} from its {@code content}, and reads the files that its roles
+   * include. This loads no classes and downloads nothing, so that options can be resolved with it.
+   *
+   * @throws UserError if the roles are invalid; other keys are checked by {@link #load}
+   */
+  public SystemFile(Path path, YamlNode content) {
+    this.path = path;
+    this.content = content;
+    this.roles =
+        content instanceof YamlNode.Mapping keys ? RoleLayout.of(path, keys) : Optional.empty();
+  }
+
+  /** Reads and parses {@code file}. */
+  public static SystemFile parse(Path file) throws IOException {
+    return new SystemFile(file, YamlNode.read(file));
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  /** Returns the roles that the file declares; empty if it describes one program. */
+  public Optional<RoleLayout> roles() {
+    return roles;
+  }
 
   /** Returns whether the user-supplied {@code system} is a file path rather than a system name. */
   public static boolean isFilePath(String system) {
@@ -82,25 +111,24 @@ public final class SystemFile {
    * @throws UserError if it is not a valid system file
    */
   public static SystemDescription read(Path file, ClassLoader loader) throws IOException {
-    return read(file, Optional.empty(), List.of(), loader);
+    return parse(file).load(Optional.empty(), List.of(), loader);
   }
 
   /**
-   * Reads {@code file}, with a version and arguments chosen by the user.
+   * Returns the system, with a version and arguments chosen by the user. This downloads its
+   * libraries and instantiates its drivers.
    *
    * @param version the version of the system, overriding the file's default
    * @param arguments additional node arguments; those that name one of the file's options set that
    *     option instead
    * @param loader the class loader in which to look for a driver class
    */
-  public static SystemDescription read(
-      Path file, Optional<String> version, List<String> arguments, ClassLoader loader)
-      throws IOException {
-    YamlNode.Mapping keys = YamlNode.read(file).mapping("a system", KEYS);
-    Optional<RoleLayout> layout = RoleLayout.of(file, keys);
-    return layout.isPresent()
-        ? new RoleReader(file, keys, layout.get(), version, arguments, loader).system()
-        : new SystemReader(file, keys, version, arguments, loader, RoleNames.NONE)
+  public SystemDescription load(
+      Optional<String> version, List<String> arguments, ClassLoader loader) throws IOException {
+    YamlNode.Mapping keys = content.mapping("a system", KEYS);
+    return roles.isPresent()
+        ? new RoleReader(path, keys, roles.get(), version, arguments, loader).system()
+        : new SystemReader(path, keys, version, arguments, loader, RoleNames.NONE)
             .read(true)
             .describe();
   }
@@ -112,11 +140,8 @@ public final class SystemFile {
     Path file = Path.of(name);
     try {
       String text = Resources.toString(Resources.getResource(SystemFile.class, name), UTF_8);
-      YamlNode.Mapping keys = YamlNode.parse(file, text).mapping("a system", KEYS);
-      ClassLoader loader = SystemFile.class.getClassLoader();
-      return new SystemReader(file, keys, Optional.empty(), List.of(), loader, RoleNames.NONE)
-          .read(true)
-          .describe();
+      return new SystemFile(file, YamlNode.parse(file, text))
+          .load(Optional.empty(), List.of(), SystemFile.class.getClassLoader());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -128,18 +153,18 @@ public final class SystemFile {
   }
 
   /**
-   * Returns the default scenario options for the system in {@code file}: those implied by the rest
-   * of the file, overridden by its {@code run} section.
+   * Returns the default scenario options for the system: those implied by the rest of the file,
+   * overridden by its {@code run} section.
    */
-  public static Optional<YamlNode> runDefaults(Path file) throws IOException {
-    if (!(YamlNode.read(file) instanceof YamlNode.Mapping system)) {
+  public Optional<YamlNode> runDefaults() {
+    if (!(content instanceof YamlNode.Mapping system)) {
       return Optional.empty();
     }
-    Optional<RoleLayout> layout = RoleLayout.of(file, system);
-    return runDefaults(layout.isPresent() ? layout.get().withDefaultsOfClientRole(system) : system);
+
+    return runDefaults(roles.isPresent() ? roles.get().withDefaultsOfClientRole(system) : system);
   }
 
-  /** Returns the default scenario options for an already parsed system file. */
+  /** Returns the default scenario options for the keys of a system without roles. */
   public static Optional<YamlNode> runDefaults(YamlNode.Mapping system) {
     Optional<YamlNode> declaration = system.value("run");
     Map<String, YamlNode.Entry> entries = new LinkedHashMap<>();
@@ -171,13 +196,13 @@ public final class SystemFile {
    * Returns whether the file declares {@code peers: direct}, so that proxies cannot be placed
    * between local processes.
    */
-  public static boolean hasDirectPeers(Path file) throws IOException {
-    if (!(YamlNode.read(file) instanceof YamlNode.Mapping system)) {
+  public boolean hasDirectPeers() {
+    if (!(content instanceof YamlNode.Mapping system)) {
       return false;
     }
-    Optional<RoleLayout> layout = RoleLayout.of(file, system);
-    return layout.isPresent()
-        ? layout.get().lacksProxies()
+
+    return roles.isPresent()
+        ? roles.get().lacksProxies()
         : system.value("peers").orElse(system) instanceof YamlNode.Text peers
             && peers.value().equals("direct");
   }

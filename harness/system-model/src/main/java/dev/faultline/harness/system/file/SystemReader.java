@@ -49,7 +49,7 @@ final class SystemReader {
 
   /**
    * Creates a reader for {@code file}, which was parsed into {@code keys}. The other parameters are
-   * as for {@link SystemFile#read}.
+   * as for {@link SystemFile#load}.
    *
    * @param roles what the keys may refer to in other roles
    */

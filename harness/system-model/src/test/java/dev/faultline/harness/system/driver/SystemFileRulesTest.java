@@ -160,7 +160,7 @@ class SystemFileRulesTest {
     Path file = Files.writeString(directory.resolve("store.yaml"), store + "}\n");
     assertThat(run(file, "cas")).isEqualTo("0");
     Files.writeString(file, store + ", cas: PATCH /}\n");
-    assertThat(SystemFile.runDefaults(file)).isEmpty();
+    assertThat(SystemFile.parse(file).runDefaults()).isEmpty();
   }
 
   @ParameterizedTest
@@ -234,7 +234,7 @@ class SystemFileRulesTest {
   }
 
   private static String run(Path file, String key) throws Exception {
-    return ((YamlNode.Mapping) SystemFile.runDefaults(file).orElseThrow())
+    return ((YamlNode.Mapping) SystemFile.parse(file).runDefaults().orElseThrow())
         .text(key)
         .orElseThrow()
         .value();

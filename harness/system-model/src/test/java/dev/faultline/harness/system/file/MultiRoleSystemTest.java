@@ -72,7 +72,8 @@ class MultiRoleSystemTest {
         setup: [{do: "true", when: restart}]
         """);
     Path file = Files.writeString(directory.resolve("shop.yaml"), text);
-    return SystemFile.read(file, Optional.empty(), List.of(arguments), getClass().getClassLoader());
+    return SystemFile.parse(file)
+        .load(Optional.empty(), List.of(arguments), getClass().getClassLoader());
   }
 
   /** Returns the arguments of {@code node} if the client ports are 1, 2, 3 and so on. */

@@ -67,8 +67,8 @@ class ShellValuesTest {
     Path file =
         Files.writeString(
             here.resolve("db.yaml"), "name: db\npeers: direct\noptions: {v: none}\n" + keys + "\n");
-    return SystemFile.read(
-        file, Optional.empty(), List.of("v=" + value), getClass().getClassLoader());
+    return SystemFile.parse(file)
+        .load(Optional.empty(), List.of("v=" + value), getClass().getClassLoader());
   }
 
   private void beginFault(String keys, String value) throws Exception {

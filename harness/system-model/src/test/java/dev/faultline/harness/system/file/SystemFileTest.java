@@ -117,8 +117,8 @@ class SystemFileTest {
             Optional.empty(),
             List.of("level=low", "--more"));
     SystemDescription system =
-        SystemFile.read(
-            file, Optional.empty(), given.arguments(), SystemFileTest.class.getClassLoader());
+        SystemFile.parse(file)
+            .load(Optional.empty(), given.arguments(), SystemFileTest.class.getClassLoader());
     assertThat(system.container(Nodes.second(Optional.empty()), given).words())
         .containsExactly("low", "--more");
     assertThat(read(Files.readString(file)).process(Nodes.second(Optional.empty()), given).words())

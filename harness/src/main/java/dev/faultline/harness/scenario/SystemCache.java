@@ -1,0 +1,62 @@
+package dev.faultline.harness.scenario;
+
+import dev.faultline.harness.system.model.SystemDescription;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What has been read and loaded for one value of {@code --system}. A command derives many scenarios
+ * from the user's options, and they share this cache, so that the system's file is parsed once.
+ * Thread-safe.
+ */
+public final class SystemCache {
+
+  /** Bounds the memory of a hunt that asks about many combinations of arguments. */
+  private static final int MAX_INSTANCES = 32;
+
+  /**
+   * A loaded system and the available workloads. They must share one class loader, because clients
+   * identify an operation by its class.
+   */
+  public record Instance(
+      SystemDescription system, WorkloadCatalog workloads, URLClassLoader plugins) {}
+
+  /** The settings that loading depends on, apart from the system's name. */
+  public record Settings(List<Path> plugins, List<String> arguments, List<String> nodes) {}
+
+  private final SequencedMap<Settings, Instance> instances = new LinkedHashMap<>();
+  private @Nullable SystemChoice choice;
+  private Optional<String> argumentsOfChoice = Optional.empty();
+
+  SystemCache() {}
+
+  /** Resolves {@code --system}. A Compose file is read again if its variables have changed. */
+  synchronized SystemChoice choose(GivenOptions options) {
+    Optional<String> arguments = options.text(ClusterSettings.ARGUMENTS);
+    if (choice == null
+        || choice instanceof SystemChoice.Unreadable
+        || (choice instanceof SystemChoice.Composed && !arguments.equals(argumentsOfChoice))) {
+      choice = SystemChoice.of(ClusterSettings.SYSTEM.read(options), options);
+      argumentsOfChoice = arguments;
+    }
+    return choice;
+  }
+
+  /**
+   * Returns the system for {@code settings}, and calls {@code load} if it has not been loaded yet.
+   * Callers must not close its class loader, whose jars are released when it becomes unreachable.
+   */
+  public synchronized Instance instance(Settings settings, Supplier<Instance> load) {
+    Instance instance = instances.computeIfAbsent(settings, unused -> load.get());
+    if (instances.size() > MAX_INSTANCES) {
+      instances.pollFirstEntry();
+    }
+    return instance;
+  }
+}
