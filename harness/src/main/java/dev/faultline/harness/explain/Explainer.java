@@ -11,6 +11,7 @@ import dev.faultline.harness.Plugins;
 import dev.faultline.harness.explain.wire.MessageDecoders;
 import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.harness.run.report.RunReport;
+import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.FindingShrinker;
 import dev.faultline.harness.shrink.FindingShrinker.MinimizedFinding;
@@ -212,7 +213,10 @@ public final class Explainer {
       notes.add(
           "A run of real processes cannot be replayed, "
               + missing
-              + " To get them, find the violation with --cluster simulated.");
+              + " To get them, find the violation with --cluster simulated"
+              + (finding.scenario().system() instanceof SystemChoice.Composed
+                  ? ", which needs a system file with 'roles' instead of a Compose file."
+                  : "."));
       return Optional.empty();
     }
     progress.accept("replaying with message, disk and stack capture");

@@ -77,7 +77,7 @@ record Cell(Row row, Column column, ClusterKind cluster) {
       return Optional.of(
           column == Column.HUNT
               ? new Remedy("campaign", new Cell(row, Column.CAMPAIGN, ClusterKind.DOCKER))
-              : new Remedy("remove --cluster", new Cell(row, column, ClusterKind.DOCKER)));
+              : new Remedy("--cluster docker", new Cell(row, column, ClusterKind.DOCKER)));
     }
     return Optional.empty();
   }

@@ -8,8 +8,6 @@ import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandKind;
 import dev.faultline.harness.docker.ServiceImages;
 import dev.faultline.harness.run.events.ChaosSource;
-import dev.faultline.harness.scenario.ClusterSettings;
-import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.WorkloadCatalog;
@@ -36,7 +34,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -117,6 +114,9 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
     SystemDescription system = loaded.withTls(certificates);
     WorkloadCatalog.ResolvedWorkload chosen = loaded.workloads().choose(requested);
     Scenario scenario = chosen.scenario();
+    if (runsWorkload && chosen.workload() instanceof RulesWorkload) {
+      requireQueriedNodes(system, scenario.cluster().nodeNames());
+    }
     FaultSetup cluster = FaultSetup.of(scenario, system, loaded, !runsWorkload);
     LinkBackend links = cluster.linkBackend();
     UnusedBuildError.throwIfUnused(cluster.platform(), scenario.cluster().options());
@@ -134,9 +134,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
       plan = upgrades.plan(plan, upgrade.get(), cluster.supported(links));
     }
     Workload workload = workload(chosen.workload(), system);
-    if (runsWorkload && workload instanceof RulesWorkload) {
-      requireQueriedNodes(system, scenario.cluster().nodeNames());
-    }
+
     checkSkippedOperations(workload, scenario.load().skippedOperations());
     rejectClockRateFaults(workload, plan.requiredCapabilities(scenario.cluster().nodes()));
     scenario.load().commands().ifPresent(folder -> checkCommands(folder, cluster));
