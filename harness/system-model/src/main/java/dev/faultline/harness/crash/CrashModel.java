@@ -133,7 +133,12 @@ public final class CrashModel implements Closeable {
    * @param position the file offset, or {@link #END_OF_FILE}
    */
   public void beforeWrite(Path file, long position, long length) throws IOException {
-    UnsyncedFile log = undoLogOf(file);
+    beforeWrite(file, inode(file), position, length);
+  }
+
+  /** Like {@link #beforeWrite(Path, long, long)}, for a caller that knows the inode number. */
+  public void beforeWrite(Path file, long inode, long position, long length) throws IOException {
+    UnsyncedFile log = undoLogOf(file, inode);
     long offset = position == END_OF_FILE ? log.size() : position;
     listener.beforeChange("write", file, offset, length);
     log.beforeWrite(offset, length);
@@ -165,8 +170,11 @@ public final class CrashModel implements Closeable {
   }
 
   private UnsyncedFile undoLogOf(Path path) throws IOException {
+    return undoLogOf(path, inode(path));
+  }
+
+  private UnsyncedFile undoLogOf(Path path, long inode) throws IOException {
     resolvePendingChange();
-    long inode = inode(path);
     UnsyncedFile known = files.get(inode);
     if (known == null) {
       if (files.size() >= MAX_DIRTY_FILES) {

@@ -174,11 +174,14 @@ public abstract class ProgramDisk {
 
   /** Returns what an fsync(2) covers. {@code link} is the descriptor's entry in {@code /proc}. */
   public final CrashModel.Sync syncOfFile(Path link) throws IOException {
-    return traced(
-        link,
-        tracksWrites
-            ? model.beginSync(Files.readSymbolicLink(link), CrashModel.inode(link))
-            : CrashModel.Sync.NONE);
+    return tracksWrites
+        ? syncOfFile(link, Files.readSymbolicLink(link), CrashModel.inode(link))
+        : traced(link, CrashModel.Sync.NONE);
+  }
+
+  /** Like {@link #syncOfFile(Path)}, for a caller that knows the file's path and inode number. */
+  public final CrashModel.Sync syncOfFile(Path link, Path name, long inode) throws IOException {
+    return traced(link, tracksWrites ? model.beginSync(name, inode) : CrashModel.Sync.NONE);
   }
 
   /** Like {@link #syncOfFile}, for a write with O_DSYNC, which syncs only what it has written. */

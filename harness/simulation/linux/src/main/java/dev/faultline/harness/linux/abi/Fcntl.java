@@ -61,6 +61,9 @@ public final class Fcntl {
   public static final int SEEK_CUR = 1;
   public static final int SEEK_DATA = 3;
 
+  // pidfd_open(2), since Linux 6.9.
+  public static final int PIDFD_THREAD = O_EXCL;
+
   // flock(2).
   public static final int LOCK_NB = 4;
 

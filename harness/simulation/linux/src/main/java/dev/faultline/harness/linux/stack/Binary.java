@@ -1,6 +1,7 @@
 package dev.faultline.harness.linux.stack;
 
 import dev.faultline.harness.simulation.sites.StackFrame;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -8,7 +9,9 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** An executable or a shared library, and what has been looked up in its tables so far. */
+/**
+ * An executable or a shared library, and what has been looked up in its tables so far. Thread-safe.
+ */
 final class Binary {
 
   private final ElfFile file;
@@ -18,14 +21,18 @@ final class Binary {
   private @Nullable ElfSymbols symbols;
   private @Nullable GoTable goTable;
 
-  Binary(ElfFile file, Path path) {
-    this.file = file;
+  Binary(Path path) throws IOException {
+    this.file = new ElfFile(path);
     this.path = path;
     this.ehFrame = new EhFrame(file);
   }
 
+  Path path() {
+    return path;
+  }
+
   /** Describes the code at a file offset, which a process has mapped at {@code mappedAt}. */
-  Location locate(long offset, long mappedAt, Memory memory) {
+  synchronized Location locate(long offset, long mappedAt, Memory memory) {
     Location location = locations.get(offset);
     if (location == null) {
       long address = file.addressOf(offset);
@@ -44,7 +51,7 @@ final class Binary {
    *
    * @param offset any offset within code, which a process has mapped at {@code mappedAt}
    */
-  LongStream functionOffsets(long offset, long mappedAt, Memory memory) {
+  synchronized LongStream functionOffsets(long offset, long mappedAt, Memory memory) {
     var _ = locate(offset, mappedAt, memory); // Loads the tables.
     LongStream entries =
         goTable != null

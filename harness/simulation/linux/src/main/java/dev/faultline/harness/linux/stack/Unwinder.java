@@ -3,6 +3,7 @@ package dev.faultline.harness.linux.stack;
 import static dev.faultline.harness.linux.stack.Registers.RIP;
 import static dev.faultline.harness.linux.stack.Registers.RSP;
 
+import dev.faultline.harness.linux.trace.BinaryCache;
 import dev.faultline.harness.linux.trace.Tracee;
 import dev.faultline.harness.simulation.sites.StackFrame;
 import java.io.IOException;
@@ -23,6 +24,8 @@ public final class Unwinder {
 
   /** Deeper stacks lose their outer frames. */
   private static final int MAX_DEPTH = 128;
+
+  private static final BinaryCache<Binary> BINARIES = new BinaryCache<>(Binary::new);
 
   private final Map<Path, Optional<Binary>> binaries = new HashMap<>();
   private final Map<List<Location>, List<StackFrame>> stacks = new HashMap<>();
@@ -76,7 +79,9 @@ public final class Unwinder {
 
   private static Optional<Binary> open(Path path) {
     try {
-      return Optional.of(new Binary(new ElfFile(path), path));
+      Binary shared = BINARIES.get(path);
+      // Frames name their binary, which may have been renamed or have several links.
+      return Optional.of(shared.path().equals(path) ? shared : new Binary(path));
     } catch (IOException | IndexOutOfBoundsException _) {
       return Optional.empty();
     }

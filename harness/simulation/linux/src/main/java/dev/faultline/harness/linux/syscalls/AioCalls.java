@@ -236,8 +236,8 @@ final class AioCalls implements SyscallHandler {
     };
     int flags = iocb.getInt(AIO_RW_FLAGS);
     boolean isRead = FileTransfer.READS.contains(syscall);
-    if ((FdInfo.of(call.process(), arguments[0]).flags() & O_ACCMODE)
-        == (isRead ? O_WRONLY : O_RDONLY)) {
+    FdInfo file = FdInfo.of(call, arguments[0]);
+    if (file == null || (file.flags() & O_ACCMODE) == (isRead ? O_WRONLY : O_RDONLY)) {
       return -Errno.EBADF;
     }
     if ((flags & RWF_APPEND) != 0) {
@@ -255,13 +255,14 @@ final class AioCalls implements SyscallHandler {
     } else if (disk.rejectsWrite()) {
       request.complete(-Errno.ENOSPC);
     } else {
-      disk.model().beforeWrite(data.file(), data.position(), data.length());
+      disk.model()
+          .beforeWrite(data.file().link(), data.file().inode(), data.position(), data.length());
       disk.countWrite();
       long result = call.inject(syscall, arguments);
       if (result >= 0 && (data.isSynchronous() || (flags & (RWF_DSYNC | RWF_SYNC)) != 0)) {
         beginSync(
             call.process(),
-            disk.syncOfRange(data.file(), data.position(), result),
+            disk.syncOfRange(data.file().link(), data.position(), result),
             request,
             result);
       } else {

@@ -14,9 +14,6 @@ import dev.faultline.harness.linux.task.SyscallTable;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.IoVector;
 import dev.faultline.harness.simulation.kernel.Errno;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 
 /**
  * Enforces the alignment that O_DIRECT requires on a real disk; see open(2). The data directory is
@@ -53,22 +50,18 @@ final class DirectIoCalls implements SyscallHandler {
   }
 
   private static long checkAlignment(Call call) throws BadAddressException {
-    try {
-      FileTransfer transfer = FileTransfer.of(call);
-      return transfer == null || isAligned(transfer, FileTransfer.READS.contains(call.syscall()))
-          ? PASS_THROUGH
-          : -Errno.EINVAL;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    FileTransfer transfer = FileTransfer.of(call);
+    return transfer == null || isAligned(transfer, FileTransfer.READS.contains(call.syscall()))
+        ? PASS_THROUGH
+        : -Errno.EINVAL;
   }
 
   /** Returns whether a transfer is aligned as far as its file's flags require. */
-  static boolean isAligned(FileTransfer transfer, boolean isRead) throws IOException {
-    if (!transfer.fdInfo().has(O_DIRECT) || transfer.length() == 0) {
+  static boolean isAligned(FileTransfer transfer, boolean isRead) {
+    if (!transfer.file().has(O_DIRECT) || transfer.length() == 0) {
       return true;
     }
-    if (isRead && transfer.position() >= Files.size(transfer.file())) {
+    if (isRead && transfer.position() >= transfer.file().sizeBytes()) {
       return true; // The end of a file need not be aligned.
     }
     long bits = transfer.position();

@@ -8,11 +8,11 @@ import static dev.faultline.harness.linux.abi.Fcntl.FALLOC_FL_ZERO_RANGE;
 import static dev.faultline.harness.linux.abi.Fcntl.O_APPEND;
 import static dev.faultline.harness.linux.abi.Fcntl.O_DIRECT;
 import static dev.faultline.harness.linux.abi.Fcntl.O_DSYNC;
+import static dev.faultline.harness.linux.abi.Fcntl.O_PATH;
 import static dev.faultline.harness.linux.abi.Mman.MS_ASYNC;
 import static dev.faultline.harness.linux.abi.Mman.MS_SYNC;
 import static dev.faultline.harness.linux.abi.Stat.S_IFBLK;
 import static dev.faultline.harness.linux.abi.Stat.S_IFDIR;
-import static dev.faultline.harness.linux.abi.Stat.S_IFMT;
 import static dev.faultline.harness.linux.abi.Stat.S_IFREG;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.linux.abi.Uio.SIZEOF_IOVEC;
@@ -111,12 +111,13 @@ final class DiskCalls implements SyscallHandler {
 
   /** Implements fsync(2) and fdatasync(2), which behave alike here. */
   private long fsync(Call call) throws IOException {
-    if (!FdInfo.isOpenForIo(call, call.argument(0))) {
+    FdInfo file = FdInfo.of(call, call.argument(0));
+    if (file == null || file.has(O_PATH)) {
       return -Errno.EBADF;
     }
-    Path file = FdInfo.procLink(call, call.argument(0));
-    return switch ((int) Files.getAttribute(file, "unix:mode") & S_IFMT) {
-      case S_IFREG, S_IFDIR, S_IFBLK -> beginSync(call, disk(call).syncOfFile(file), 0);
+    return switch (file.type()) {
+      case S_IFREG, S_IFDIR, S_IFBLK ->
+          beginSync(call, disk(call).syncOfFile(file.link(), file.name(), file.inode()), 0);
       default -> -Errno.EINVAL;
     };
   }
@@ -206,7 +207,7 @@ final class DiskCalls implements SyscallHandler {
         length = room;
       }
     }
-    disk.model().beforeWrite(write.file(), write.position(), length);
+    disk.model().beforeWrite(write.file().link(), write.file().inode(), write.position(), length);
     disk.countWrite();
     boolean isShort = length < write.length();
     if (!isShort && !write.isSynchronous()) {
@@ -218,7 +219,7 @@ final class DiskCalls implements SyscallHandler {
             : call.inject(call.syscall(), call.arguments());
     return result < 0 || !write.isSynchronous()
         ? result
-        : beginSync(call, disk.syncOfRange(write.file(), write.position(), result), result);
+        : beginSync(call, disk.syncOfRange(write.file().link(), write.position(), result), result);
   }
 
   /**
@@ -226,9 +227,9 @@ final class DiskCalls implements SyscallHandler {
    * end of its last block, so the write that crosses that boundary is short; see write(2). As on a
    * copy-on-write file system, data cannot be overwritten.
    */
-  private static long roomInLastBlock(FileTransfer write) throws IOException {
-    long size = Files.size(write.file());
-    boolean appends = write.position() == size && !write.fdInfo().has(O_DIRECT);
+  private static long roomInLastBlock(FileTransfer write) {
+    long size = write.file().sizeBytes();
+    boolean appends = write.position() == size && !write.file().has(O_DIRECT);
     return appends ? Math.floorMod(-size, BLOCK_BYTES) : 0;
   }
 
@@ -258,21 +259,21 @@ final class DiskCalls implements SyscallHandler {
    * @return 0, or {@code -ENOSPC} if the disk is full
    */
   static long beforeWrite(Call call, long fd, long offset, long length) throws IOException {
-    Path file = FdInfo.procLink(call, fd);
     LinuxDisk disk = disk(call);
-    if (!isTracked(call, file)) {
+    FdInfo file = disk.tracksWrites() ? FdInfo.ofDataFile(call, fd) : null;
+    if (file == null) {
       return 0;
     }
     if (disk.rejectsWrite()) {
       return -ENOSPC;
     }
-    FdInfo fdInfo = FdInfo.of(call.process(), fd);
-    if (fdInfo.has(O_DSYNC)) {
+
+    if (file.has(O_DSYNC)) {
       // A write that is not reported is durable, unless an earlier one is undone.
-      disk.model().complete(disk.syncOfFile(file));
+      disk.model().complete(disk.syncOfFile(file.link()));
     } else {
-      long position = offset < 0 ? fdInfo.position() : offset;
-      disk.model().beforeWrite(file, fdInfo.has(O_APPEND) ? END_OF_FILE : position, length);
+      long position = offset < 0 ? file.position() : offset;
+      disk.model().beforeWrite(file.link(), file.has(O_APPEND) ? END_OF_FILE : position, length);
     }
     disk.countWrite();
     return 0;

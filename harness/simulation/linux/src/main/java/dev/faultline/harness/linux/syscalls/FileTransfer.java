@@ -15,9 +15,6 @@ import dev.faultline.harness.linux.task.FdInfo;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.IoVector;
 import dev.faultline.harness.linux.trace.Structs;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +23,11 @@ import org.jspecify.annotations.Nullable;
  * The decoded arguments of a read(2), a write(2), one of their positional and vectored variants, or
  * the destination of a copy_file_range(2).
  *
- * @param file the descriptor's entry in {@code /proc}
  * @param position the file offset at which the transfer takes place
  * @param buffers the program's memory; for copy_file_range(2), only its size has a meaning
  * @param isSynchronous whether a write must be durable when it returns
  */
-record FileTransfer(
-    Path file, FdInfo fdInfo, long position, IoVector buffers, boolean isSynchronous) {
+record FileTransfer(int fd, FdInfo file, long position, IoVector buffers, boolean isSynchronous) {
 
   static final Set<SystemCall> READS = EnumSet.of(READ, READV, PREAD64, PREADV, PREADV2);
   static final Set<SystemCall> WRITES = EnumSet.of(WRITE, WRITEV, PWRITE64, PWRITEV, PWRITEV2);
@@ -41,16 +36,16 @@ record FileTransfer(
   private static final long CURRENT_OFFSET = -1;
 
   /** Returns null if the file is not in the data directory, or the kernel will reject the call. */
-  static @Nullable FileTransfer of(Call call) throws BadAddressException, IOException {
+  static @Nullable FileTransfer of(Call call) throws BadAddressException {
     return of(call, call.syscall(), call.arguments());
   }
 
   /** Like {@link #of(Call)}, for another call that is made on behalf of {@code call}. */
   static @Nullable FileTransfer of(Call call, SystemCall syscall, long[] arguments)
-      throws BadAddressException, IOException {
+      throws BadAddressException {
     long fd = arguments[syscall == COPY_FILE_RANGE ? 2 : 0];
-    Path file = FdInfo.procLink(call, fd);
-    if (!call.process().node().disk().hasFile(file)) {
+    FdInfo file = FdInfo.ofDataFile(call, fd);
+    if (file == null) {
       return null;
     }
     IoVector buffers =
@@ -72,18 +67,18 @@ record FileTransfer(
     if (buffers == null || buffers.size() < 0 || offset < CURRENT_OFFSET) {
       return null;
     }
-    FdInfo fdInfo = FdInfo.of(call.process(), fd);
+
     long flags = syscall == PWRITEV2 ? arguments[5] : 0;
     // O_APPEND overrides even the offset of a pwrite(2).
     boolean appends =
-        (fdInfo.has(O_APPEND) && (flags & RWF_NOAPPEND) == 0 && !READS.contains(syscall))
+        (file.has(O_APPEND) && (flags & RWF_NOAPPEND) == 0 && !READS.contains(syscall))
             || (flags & RWF_APPEND) != 0;
     return new FileTransfer(
+        (int) fd,
         file,
-        fdInfo,
-        appends ? Files.size(file) : offset == CURRENT_OFFSET ? fdInfo.position() : offset,
+        appends ? file.sizeBytes() : offset == CURRENT_OFFSET ? file.position() : offset,
         buffers,
-        fdInfo.has(O_DSYNC) || (flags & (RWF_DSYNC | RWF_SYNC)) != 0); // O_SYNC includes O_DSYNC.
+        file.has(O_DSYNC) || (flags & (RWF_DSYNC | RWF_SYNC)) != 0); // O_SYNC includes O_DSYNC.
   }
 
   long length() {

@@ -16,6 +16,7 @@ import dev.faultline.harness.linux.task.FdInfo;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.LinuxThread;
 import dev.faultline.harness.linux.task.ProcPath;
+import dev.faultline.harness.linux.task.RealFds;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -51,7 +53,8 @@ final class GetdentsCalls implements SyscallHandler {
   @Override
   public long handle(Call call) throws BadAddressException {
     int fd = (int) call.argument(0);
-    long position = call.inject(LSEEK, fd, 0, SEEK_CUR);
+    RealFds realFds = call.process().node().realFds();
+    long position = realFds.call(call.process(), LSEEK, fd, 0, SEEK_CUR);
     List<DirectoryEntry> entries = call.process().directoryListings().get(fd);
     if (position <= 0 || entries == null) {
       List<DirectoryEntry> found = new ArrayList<>();
@@ -81,7 +84,7 @@ final class GetdentsCalls implements SyscallHandler {
     byte[] data = new byte[output.position()];
     output.get(0, data);
     call.write(call.argument(1), data);
-    call.inject(LSEEK, fd, next, SEEK_SET);
+    realFds.call(call.process(), LSEEK, fd, next, SEEK_SET);
     return data.length;
   }
 
@@ -104,7 +107,7 @@ final class GetdentsCalls implements SyscallHandler {
     }
     Path link = FdInfo.procLink(call, fd);
     try {
-      Path directory = Files.readSymbolicLink(link);
+      Path directory = Objects.requireNonNull(FdInfo.of(call, fd)).name();
       if (directory.equals(PROC)) {
         replaceIds(
             entries,

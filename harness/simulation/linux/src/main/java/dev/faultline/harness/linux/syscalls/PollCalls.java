@@ -1,6 +1,5 @@
 package dev.faultline.harness.linux.syscalls;
 
-import static dev.faultline.harness.linux.abi.Fcntl.F_GETFL;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.simulation.kernel.Poll.EPOLL_CLOEXEC;
 import static dev.faultline.harness.simulation.kernel.Poll.EPOLL_CTL_DEL;
@@ -240,8 +239,7 @@ final class PollCalls implements SyscallHandler {
     if (file != null) {
       return file.descriptor().readyEvents(events);
     }
-    boolean isOpen = fd < FdTable.FIRST_EMULATED && call.inject(FCNTL, fd, F_GETFL) >= 0;
-    return isOpen ? events & (POLLIN | POLLOUT) : POLLNVAL;
+    return FdInfo.isOpenForIo(call, fd) ? events & (POLLIN | POLLOUT) : POLLNVAL;
   }
 
   // select(2).

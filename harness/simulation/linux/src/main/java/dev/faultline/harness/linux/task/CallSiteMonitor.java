@@ -19,7 +19,6 @@ import dev.faultline.nemeses.Failpoint.Timing;
 import dev.faultline.nemeses.SiteCall;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -182,9 +181,8 @@ final class CallSiteMonitor {
           MappingMonitor.mappings(thread, thread.argument(0), thread.argument(1));
       return mappings.isEmpty() ? null : mappings.getFirst().file();
     }
-    return OpenDescriptor.of(thread) == null
-        ? Files.readSymbolicLink(FdInfo.procLink(thread, thread.argument(0)))
-        : null;
+    FdInfo file = OpenDescriptor.of(thread) == null ? FdInfo.of(thread, thread.argument(0)) : null;
+    return file == null ? null : file.name();
   }
 
   private static @Nullable StreamSocket socket(LinuxThread thread) {

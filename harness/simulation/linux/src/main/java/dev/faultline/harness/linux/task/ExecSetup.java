@@ -29,6 +29,7 @@ import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.BinaryCache;
 import dev.faultline.harness.linux.trace.CodePatches;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.Structs;
@@ -40,13 +41,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,11 +64,10 @@ public final class ExecSetup {
   /** How far below the initial stack pointer the arguments of injected calls are placed. */
   private static final int SCRATCH_OFFSET = 16 * PAGE_SIZE;
 
+  private static final BinaryCache<CodePatches> PATCHES = new BinaryCache<>(CodePatches::of);
+
   private final SharedPage page;
   private @Nullable Vdso vdso;
-
-  /** The patches of each executable started so far, by its host path. */
-  private final Map<Path, CodePatches> patchCache = new LinkedHashMap<>();
 
   ExecSetup(SharedPage page) {
     this.page = page;
@@ -92,7 +90,9 @@ public final class ExecSetup {
       SyscallInjector injector = new SyscallInjector(tracee, vdsoBase + functions.syscallOffset());
       if (directory != null) {
         injector.inject(SystemCall.CHDIR, injector.copyString(directory.toString()));
-        closeInheritedFds(tracee, injector);
+        injector.inject(
+            SystemCall.CLOSE_RANGE, STANDARD_FDS, Integer.MAX_VALUE, 0); // Those of this JVM.
+
         // Descendants inherit this. If it fails, the patches still cover most uses.
         tracee.inject(/* isBeforeCall= */ false, SystemCall.PRCTL, PR_SET_TSC, PR_TSC_SIGSEGV);
       }
@@ -112,17 +112,6 @@ public final class ExecSetup {
       injector.finish();
     } catch (BadAddressException e) {
       throw new IllegalStateException("cannot access the initial stack of a new program", e);
-    }
-  }
-
-  /** Closes the descriptors inherited from this JVM, except the standard streams. */
-  private static void closeInheritedFds(Tracee tracee, SyscallInjector injector) {
-    try (Stream<Path> open = Files.list(Path.of("/proc", "" + tracee.tid(), "fd"))) {
-      open.mapToInt(file -> Integer.parseInt(file.getFileName().toString()))
-          .filter(fd -> fd >= STANDARD_FDS)
-          .forEach(fd -> injector.inject(SystemCall.CLOSE, fd));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -248,10 +237,7 @@ public final class ExecSetup {
     Path file = Path.of("/proc", "" + tracee.tid(), "exe");
     Map<Long, Integer> rdtscLengths = new LinkedHashMap<>();
     try {
-      CodePatches code =
-          patchCache.computeIfAbsent(
-              thread.process().node().view().onHost(Files.readSymbolicLink(file)),
-              _ -> CodePatches.of(file));
+      CodePatches code = PATCHES.get(file);
       for (CodePatches.Patch each : code.patches()) {
         long address = each.address() + entry - code.entry();
         tracee.patch(address, each.replacement(address));

@@ -8,11 +8,13 @@ import static dev.faultline.harness.linux.abi.Mman.PROT_WRITE;
 import static dev.faultline.harness.linux.abi.Ptrace.EFLAGS;
 import static dev.faultline.harness.linux.abi.Ptrace.RIP;
 import static dev.faultline.harness.linux.abi.Signal.SIGILL;
+import static dev.faultline.harness.linux.abi.Stat.S_IFREG;
 import static dev.faultline.harness.linux.abi.SystemCall.MMAP;
 import static dev.faultline.harness.linux.abi.SystemCall.MPROTECT;
 import static dev.faultline.harness.linux.abi.SystemCall.PKEY_MPROTECT;
 
 import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.trace.BinaryCache;
 import dev.faultline.harness.linux.trace.MemoryRegion;
 import dev.faultline.harness.linux.trace.RdrandScanner;
 import dev.faultline.harness.linux.trace.Tracee;
@@ -20,12 +22,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Makes RDRAND and RDSEED return values that derive from the seed.
@@ -50,18 +48,19 @@ final class HardwareRandom {
   /** The flags OF, SF, ZF, AF, PF and CF. */
   private static final long STATUS_FLAGS = 0x8d5;
 
-  private record FileVersion(Object inode, FileTime modified) {}
-
   /** The offsets of the instructions in each file that has been mapped so far. */
-  private final Map<FileVersion, List<Long>> offsets = new LinkedHashMap<>();
+  private static final BinaryCache<List<Long>> OFFSETS =
+      new BinaryCache<>(RdrandScanner::findInFile);
+
+  private HardwareRandom() {}
 
   // Patching.
 
   /** Patches the executable of a process that has just called execve(2). */
-  void onExec(LinuxThread thread) {
+  static void onExec(LinuxThread thread) {
     try {
       Path program = FdInfo.procPath(thread.process(), "exe");
-      if (!offsetsIn(program).isEmpty()) {
+      if (!OFFSETS.get(program).isEmpty()) {
         String name = Files.readSymbolicLink(program).toString();
         for (MemoryRegion each : MemoryRegion.of(thread.tracee.tid())) {
           if (each.isExecutable() && each.name().equals(name)) {
@@ -78,7 +77,7 @@ final class HardwareRandom {
    * Observes a call if it makes memory executable. Returns true if the call is then done with. The
    * scheduler does not see it, so that the schedule is the same as without the stop.
    */
-  boolean intercept(LinuxThread thread) {
+  static boolean intercept(LinuxThread thread) {
     SystemCall call = thread.syscall();
     long protection = thread.argument(2);
     if ((call != MMAP && call != MPROTECT && call != PKEY_MPROTECT)
@@ -94,7 +93,7 @@ final class HardwareRandom {
       return false; // The crash model has to see it.
     }
     try {
-      if (call == MMAP && !isShared && (thread.argument(3) & MAP_ANONYMOUS) == 0) {
+      if (call == MMAP && !isShared && mapsFileToPatch(thread)) {
         long address = thread.inject(MMAP, thread.arguments());
         if (address >= 0) {
           patchFile(
@@ -117,20 +116,15 @@ final class HardwareRandom {
     return true;
   }
 
-  private List<Long> offsetsIn(Path file) throws IOException {
-    BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-    FileVersion version = new FileVersion(attributes.fileKey(), attributes.lastModifiedTime());
-    List<Long> found = offsets.get(version);
-    if (found == null) {
-      found = attributes.isRegularFile() ? RdrandScanner.findInFile(file) : List.of();
-      offsets.put(version, found);
-    }
-    return found;
+  private static boolean mapsFileToPatch(LinuxThread thread) throws IOException {
+    FdInfo file =
+        (thread.argument(3) & MAP_ANONYMOUS) == 0 ? FdInfo.of(thread, thread.argument(4)) : null;
+    return file != null && file.type() == S_IFREG && !OFFSETS.get(file.link()).isEmpty();
   }
 
-  private void patchFile(LinuxThread thread, Path file, long address, long length, long offset)
-      throws IOException {
-    for (long each : offsetsIn(file)) {
+  private static void patchFile(
+      LinuxThread thread, Path file, long address, long length, long offset) throws IOException {
+    for (long each : OFFSETS.get(file)) {
       if (each >= offset && each + 1 < offset + length) {
         patch(thread, address + each - offset);
       }

@@ -40,6 +40,7 @@ public final class LinuxNode implements DescriptorOwner {
   private final List<LinuxProcess> processes = new ArrayList<>();
   private final List<LinuxThread> parked = new ArrayList<>();
   private final Refusals refusals;
+  private final RealFds realFds = new RealFds();
   private final TimeStampCounter tsc;
   private @Nullable CallSites callSites;
   private int lastPid;
@@ -114,6 +115,10 @@ public final class LinuxNode implements DescriptorOwner {
 
   public FileSystemView view() {
     return view;
+  }
+
+  public RealFds realFds() {
+    return realFds;
   }
 
   public WriteMonitor writeMonitor() {

@@ -129,6 +129,7 @@ public final class LinuxProcess {
   void exec() {
     addressSpace = node.newAddressSpace();
     fds.exec();
+    node.realFds().forget(this);
     directoryListings.clear();
   }
 
@@ -159,6 +160,11 @@ public final class LinuxProcess {
   /** Returns the pid on the host, which is also the host id of the thread group leader. */
   public int hostPid() {
     return hostPid;
+  }
+
+  /** Returns the host id of the oldest running thread. A leader that has exited has no files. */
+  int liveHostId() {
+    return threads.isEmpty() ? hostPid : threads.getFirst().tracee.tid();
   }
 
   /** Sets the thread group leader, and with it the host pid. */
@@ -316,6 +322,7 @@ public final class LinuxProcess {
     this.hasExited = true;
     this.status = status;
     fds.closeAll();
+
     node.disk().semaphores().values().forEach(set -> set.undo(pid));
     pidFds.forEach(PidFd::onExit);
   }

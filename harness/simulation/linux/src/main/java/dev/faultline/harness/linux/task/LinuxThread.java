@@ -8,6 +8,7 @@ import static dev.faultline.harness.linux.abi.Time.CLOCK_REALTIME;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.Confinement;
+import dev.faultline.harness.linux.fs.TrackedCalls;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.Tracee;
@@ -560,6 +561,9 @@ public final class LinuxThread implements Call {
 
   /** Like {@link #inject}, but without {@link MountEmulation}. */
   long injectDirectly(SystemCall injectedCall, long... arguments) {
+    if (TrackedCalls.DIRECTORY_CHANGES.contains(injectedCall)) {
+      process.node().realFds().forgetNames();
+    }
     long result = tracee.inject(stopPoint == StopPoint.BEFORE_CALL, injectedCall, arguments);
     stopPoint = StopPoint.AFTER_CALL;
     return result;

@@ -35,7 +35,7 @@ public final class ProcessLifecycle {
   private final ProgramLauncher launcher = new ProgramLauncher(libc);
   private final Signals signals;
   private final ExecSetup execSetup;
-  private final HardwareRandom hardwareRandom = new HardwareRandom();
+
   private final SpinDetector spinDetector = new SpinDetector();
   private final SharedPage page;
 
@@ -75,7 +75,7 @@ public final class ProcessLifecycle {
         launcher.start(command, environment, node.log(), node.view(), List.of(page.file()));
     LinuxThread first = addThread(LinuxProcess.createMain(node), tracee);
     execSetup.prepare(first, workingDirectory);
-    hardwareRandom.onExec(first);
+    HardwareRandom.onExec(first);
     kernel.makeReady(first);
   }
 
@@ -118,7 +118,7 @@ public final class ProcessLifecycle {
           thread.complete(SyscallTable.refuse(thread));
           continue;
         }
-        if (thread.isKnownSyscall() && hardwareRandom.intercept(thread)) {
+        if (thread.isKnownSyscall() && HardwareRandom.intercept(thread)) {
           continue;
         }
         if (thread.isKnownSyscall() && MappingMonitor.observeUnscheduled(thread)) {
@@ -361,7 +361,7 @@ public final class ProcessLifecycle {
     thread.setClearChildTid(0);
     process.exec();
     execSetup.prepare(thread, null);
-    hardwareRandom.onExec(thread);
+    HardwareRandom.onExec(thread);
     releaseVforkParent(process);
   }
 
@@ -412,6 +412,7 @@ public final class ProcessLifecycle {
 
   private void removeThread(LinuxThread thread) {
     thread.process().threads().remove(thread);
+    thread.process().node().realFds().forget(thread.process());
     kernel.removeThread(thread);
   }
 
