@@ -21,6 +21,8 @@
  * Sockets, pipes and everything else that can block have <em>emulated</em> descriptors, which start
  * at {@link dev.faultline.harness.linux.fs.FdTable#FIRST_EMULATED}. RLIMIT_NOFILE keeps real
  * descriptors below that number, so the seccomp filter can let calls on them run without a stop.
+ * The {@link dev.faultline.harness.linux.task.FdAllocator} gives up this split for a process that
+ * needs more of either kind.
  *
  * <p>Programs see <em>virtual</em> process and thread ids, which are the same in every run of a
  * seed. The kernel's ids are called <em>host</em> ids. <em>World time</em> is the scheduler's

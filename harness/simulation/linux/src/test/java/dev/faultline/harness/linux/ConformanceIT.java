@@ -57,6 +57,7 @@ class ConformanceIT {
         "pipes",
         "fifos",
         "closing",
+        "descriptors",
         "inotify",
         "interfaces",
         "files",

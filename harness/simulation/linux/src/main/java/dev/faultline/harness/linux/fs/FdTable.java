@@ -5,10 +5,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The emulated part of a process's file descriptor table. */
+/**
+ * The emulated part of a process's file descriptor table.
+ *
+ * <p>A table starts out <em>split</em>: the kernel allocates the descriptors below {@link
+ * #FIRST_EMULATED}, and this class those from there on. Once it is <em>unified</em>, the kernel
+ * allocates all of them. Within the kernel's range, each emulated file has a <em>placeholder</em>,
+ * which is a real descriptor for {@code /dev/null} with the same number.
+ */
 public final class FdTable {
 
-  /** The lowest descriptor allocated to an emulated file. The kernel allocates those below it. */
+  /** The lowest descriptor that a split table allocates to an emulated file. */
   public static final int FIRST_EMULATED = 512;
 
   /** The exclusive upper bound of all descriptors. */
@@ -29,6 +36,7 @@ public final class FdTable {
 
   private int version;
   private int lowFdLimit;
+  private boolean isUnified;
 
   /** The number of processes that share this table through CLONE_FILES. */
   private int references = 1;
@@ -44,12 +52,23 @@ public final class FdTable {
     return version;
   }
 
-  /**
-   * Installs {@code file} at the lowest free descriptor, and returns that descriptor.
-   *
-   * @param from the lowest acceptable descriptor, at least {@link #FIRST_EMULATED}
-   */
-  public int add(OpenFile file, boolean isCloseOnExec, int from) {
+  public boolean isUnified() {
+    return isUnified;
+  }
+
+  /** Records that all emulated descriptors have placeholders from now on. */
+  public void markUnified() {
+    isUnified = true;
+  }
+
+  /** Returns whether {@code fd} is a number that the kernel allocates. */
+  public boolean isInKernelRange(int fd) {
+    return isUnified || fd < FIRST_EMULATED;
+  }
+
+  /** Returns the lowest descriptor, not below {@code minFd}, that a split table can allocate. */
+  public int lowestFree(int minFd) {
+    int from = Math.max(minFd, FIRST_EMULATED);
     int fd = from;
     for (int taken : entries.tailMap(from).keySet()) {
       if (taken != fd) {
@@ -57,7 +76,6 @@ public final class FdTable {
       }
       fd++;
     }
-    put(fd, file, isCloseOnExec);
     return fd;
   }
 
@@ -71,7 +89,7 @@ public final class FdTable {
 
   /**
    * Returns one more than the highest emulated descriptor below {@link #FIRST_EMULATED}, or 0 if
-   * there is none. Only dup2(2) and dup3(2) create such descriptors.
+   * there is none.
    */
   public int lowFdLimit() {
     return lowFdLimit;
@@ -125,6 +143,7 @@ public final class FdTable {
   /** Returns a copy for a child process. Both tables refer to the same open files. */
   public FdTable fork() {
     FdTable copy = new FdTable();
+    copy.isUnified = isUnified;
     entries.forEach((fd, entry) -> copy.put(fd, entry.file, entry.isCloseOnExec));
     return copy;
   }

@@ -12,6 +12,7 @@ import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
 
 import dev.faultline.harness.linux.fs.OpenFile;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.FdAllocator;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.CLibrary;
@@ -63,6 +64,7 @@ public final class InFlightFile extends OpenFile {
 
   /** Installs the file in the calling process. Returns the new descriptor or a negated errno. */
   public long install(Call call, boolean isCloseOnExec) throws BadAddressException {
+    FdAllocator.makeRoomForRealFile(call, 0);
     long base = call.scratch(TOTAL_BYTES);
     long socket = call.inject(SOCKET, AF_UNIX, SOCK_DGRAM, 0);
     if (socket < 0) {

@@ -43,7 +43,7 @@ final class EmulatedFds implements SyscallHandler {
 
   /** Registers the calls that need a handler even if their first argument is not an emulated fd. */
   void registerIn(SyscallTable table) {
-    table.register(locks, FLOCK, FCNTL);
+    table.registerFallback(locks, FLOCK, FCNTL);
     table.register(
         this,
         SOCKET,

@@ -1,6 +1,5 @@
 package dev.faultline.harness.linux.syscalls;
 
-import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
 import static dev.faultline.harness.linux.abi.Fcntl.CLOSE_RANGE_CLOEXEC;
 import static dev.faultline.harness.linux.abi.Fcntl.FD_CLOEXEC;
 import static dev.faultline.harness.linux.abi.Fcntl.F_DUPFD;
@@ -52,6 +51,7 @@ import dev.faultline.harness.linux.net.NetlinkSocket;
 import dev.faultline.harness.linux.net.NetworkInterfaces;
 import dev.faultline.harness.linux.net.UnixSocket;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.FdAllocator;
 import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.trace.BadAddressException;
@@ -75,8 +75,6 @@ final class FdCalls implements SyscallHandler {
   private static final int DEVICE_MODE = S_IFCHR | 0666;
   private static final int OTHER_MODE = 0600;
 
-  private static final byte[] DEV_NULL = {'/', 'd', 'e', 'v', '/', 'n', 'u', 'l', 'l', 0};
-
   private final ReadWriteCalls transfers;
   private final LoopbackNetwork network;
 
@@ -93,7 +91,7 @@ final class FdCalls implements SyscallHandler {
     int fd = (int) call.argument(0);
     OpenDescriptor file = OpenDescriptor.of(call);
     if (file == null) {
-      return fd >= FdTable.FIRST_EMULATED
+      return !call.process().fds().isInKernelRange(fd)
           ? -Errno.EBADF
           : call.syscall() == DUP2 || call.syscall() == DUP3 ? dup2RealFile(call) : PASS_THROUGH;
     }
@@ -102,7 +100,7 @@ final class FdCalls implements SyscallHandler {
       case WRITE -> transfers.write(call, file, IoVector.of(call.argument(1), call.argument(2)), 0);
       case READV, WRITEV -> readvOrWritev(call, file);
       case CLOSE -> close(call, fd);
-      case DUP -> call.process().fds().add(file, false, FdTable.FIRST_EMULATED);
+      case DUP -> FdAllocator.duplicate(call, file, 0, /* isCloseOnExec= */ false);
       case DUP2, DUP3 -> dup2(call, file, fd);
       case FCNTL -> fcntl(call, file, fd);
       case IOCTL -> ioctl(call, file, fd);
@@ -153,10 +151,17 @@ final class FdCalls implements SyscallHandler {
 
   // Closing and duplicating descriptors.
 
-  /** Implements close(2). A low descriptor also has a placeholder that the kernel must close. */
+  /**
+   * Returns the result of a call that the kernel must repeat on the placeholder, if there is one.
+   */
+  private static long repeatOnPlaceholder(Call call, int fd) {
+    return call.process().fds().isInKernelRange(fd) ? PASS_THROUGH : 0;
+  }
+
+  /** Implements close(2). */
   private static long close(Call call, int fd) {
     call.process().fds().close(fd);
-    return fd < FdTable.FIRST_EMULATED ? PASS_THROUGH : 0;
+    return repeatOnPlaceholder(call, fd);
   }
 
   /** Implements close_range(2). The kernel handles the real descriptors in the range. */
@@ -175,25 +180,24 @@ final class FdCalls implements SyscallHandler {
         files.close(each);
       }
     }
-    return first >= FdTable.FIRST_EMULATED ? 0 : PASS_THROUGH;
+    return repeatOnPlaceholder(call, first);
   }
 
   /** Implements dup2(2) and dup3(2) of a real file, closing any emulated file at the target. */
   private static long dup2RealFile(Call call) {
     int newFd = (int) call.argument(1);
-    if (newFd >= FdTable.FIRST_EMULATED) {
-      return call.refuse("dup2 of a regular file to descriptor " + newFd, Errno.EBADF);
+    if (call.process().fds().get(newFd) == null) {
+      return PASS_THROUGH;
     }
-    call.process().fds().close(newFd);
-    return PASS_THROUGH;
+    long result = call.inject(call.syscall(), call.arguments());
+    if (result >= 0) {
+      call.process().fds().close(newFd);
+    }
+    return result;
   }
 
-  /**
-   * Implements dup2(2) and dup3(2) of an emulated file. If the target is in the kernel's range,
-   * {@code /dev/null} is opened there as a placeholder, so that the kernel does not reuse the
-   * number.
-   */
-  private static long dup2(Call call, OpenDescriptor file, int fd) throws BadAddressException {
+  /** Implements dup2(2) and dup3(2) of an emulated file. */
+  private static long dup2(Call call, OpenDescriptor file, int fd) {
     int newFd = (int) call.argument(1);
     long flags = call.syscall() == DUP3 ? call.argument(2) : 0;
     if (newFd == fd) {
@@ -202,20 +206,7 @@ final class FdCalls implements SyscallHandler {
     if (newFd < 0 || newFd >= FdTable.LIMIT) {
       return -Errno.EBADF;
     }
-    if (newFd < FdTable.FIRST_EMULATED) {
-      long name = call.scratch(DEV_NULL.length);
-      call.write(name, DEV_NULL);
-      long devNullFd = call.inject(OPENAT, AT_FDCWD, name, O_RDWR, 0);
-      if (devNullFd < 0) {
-        return devNullFd;
-      }
-      if (devNullFd != newFd) {
-        call.inject(DUP3, devNullFd, newFd, flags & O_CLOEXEC);
-        call.inject(CLOSE, devNullFd);
-      }
-    }
-    call.process().fds().put(newFd, file, (flags & O_CLOEXEC) != 0);
-    return newFd;
+    return FdAllocator.duplicateTo(call, file, newFd, (flags & O_CLOEXEC) != 0);
   }
 
   // Flags and metadata.
@@ -229,14 +220,11 @@ final class FdCalls implements SyscallHandler {
       case F_DUPFD, F_DUPFD_CLOEXEC ->
           argument < 0 || argument >= FdTable.LIMIT
               ? -Errno.EINVAL
-              : files.add(
-                  file,
-                  command == F_DUPFD_CLOEXEC,
-                  Math.max((int) argument, FdTable.FIRST_EMULATED));
+              : FdAllocator.duplicate(call, file, (int) argument, command == F_DUPFD_CLOEXEC);
       case F_GETFD -> files.isCloseOnExec(fd) ? FD_CLOEXEC : 0;
       case F_SETFD -> {
         files.setCloseOnExec(fd, (argument & FD_CLOEXEC) != 0);
-        yield fd < FdTable.FIRST_EMULATED ? PASS_THROUGH : 0;
+        yield repeatOnPlaceholder(call, fd);
       }
       case F_GETFL ->
           (file.isNonBlocking() ? O_NONBLOCK : 0)
@@ -290,8 +278,10 @@ final class FdCalls implements SyscallHandler {
       case TIOCOUTQ -> Structs.writeInt(call, address, 0);
       case FIONBIO -> file.setNonBlocking(Structs.readInt(call, address) != 0);
       case FIOASYNC -> setAsync(call, file, Structs.readInt(call, address) != 0);
-      case FIOCLEX -> call.process().fds().setCloseOnExec(fd, true);
-      case FIONCLEX -> call.process().fds().setCloseOnExec(fd, false);
+      case FIOCLEX, FIONCLEX -> {
+        call.process().fds().setCloseOnExec(fd, (int) call.argument(1) == FIOCLEX);
+        return repeatOnPlaceholder(call, fd);
+      }
       default -> {
         return isSocket(file.descriptor())
             ? new NetworkInterfaces(network.hostOf(call.process().node()))

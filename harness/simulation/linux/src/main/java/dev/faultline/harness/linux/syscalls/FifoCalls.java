@@ -18,8 +18,8 @@ import static dev.faultline.harness.linux.abi.SystemCall.OPEN;
 import static dev.faultline.harness.linux.abi.SystemCall.OPENAT;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.FdAllocator;
 import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
@@ -109,7 +109,7 @@ final class FifoCalls implements SyscallHandler {
 
   private static long finishOpen(Call call, PendingOpen pending, long flags) {
     return pending.end.hasPeerOpened() || pending.file.isNonBlocking()
-        ? call.process().fds().add(pending.file, (flags & O_CLOEXEC) != 0, FdTable.FIRST_EMULATED)
+        ? FdAllocator.install(call, pending.file, (flags & O_CLOEXEC) != 0)
         : WAIT;
   }
 

@@ -4,8 +4,8 @@ import static dev.faultline.harness.linux.abi.Fcntl.O_DIRECT;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.simulation.kernel.Poll.EFD_SEMAPHORE;
 
-import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.FdInfo;
 import dev.faultline.harness.linux.task.LinuxThread;
 import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SignalFd;
@@ -15,7 +15,6 @@ import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.EventFd;
 import dev.faultline.harness.simulation.kernel.PipeEnd;
-import java.nio.ByteBuffer;
 
 /** Handles the calls that create pipes, eventfds and signalfds. */
 final class PipeCalls implements SyscallHandler {
@@ -38,11 +37,7 @@ final class PipeCalls implements SyscallHandler {
       return -Errno.EINVAL;
     }
     PipeEnd source = PipeEnd.create(call.process().node());
-    ByteBuffer fds = Structs.allocate(2 * Integer.BYTES);
-    fds.putInt(OpenDescriptor.open(call, source, flags));
-    fds.putInt(OpenDescriptor.open(call, source.writeEnd(), flags));
-    Structs.write(call, call.argument(0), fds);
-    return 0;
+    return OpenDescriptor.openPair(call, source, source.writeEnd(), flags, call.argument(0));
   }
 
   /** Implements eventfd(2). */
@@ -68,7 +63,7 @@ final class PipeCalls implements SyscallHandler {
     }
     OpenDescriptor file = OpenDescriptor.of(call);
     if (file == null || !(file.descriptor() instanceof SignalFd signals)) {
-      return file == null && fd >= FdTable.FIRST_EMULATED ? -Errno.EBADF : -Errno.EINVAL;
+      return file == null && !FdInfo.isOpenForIo(call, fd) ? -Errno.EBADF : -Errno.EINVAL;
     }
     signals.setMask(mask);
     return fd;

@@ -21,6 +21,7 @@ import static dev.faultline.harness.simulation.kernel.Socket.SOCK_TYPE_MASK;
 import dev.faultline.harness.linux.net.NetlinkSocket;
 import dev.faultline.harness.linux.net.SocketAddresses;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.FdAllocator;
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SyscallHandler;
@@ -195,6 +196,9 @@ final class SocketCalls implements SyscallHandler {
       throws BadAddressException {
     if (!listener.isListening()) {
       return -Errno.EINVAL;
+    }
+    if (!call.isRetry() && FdAllocator.isExhausted(call)) {
+      return -Errno.EMFILE; // The connection stays in the queue.
     }
     StreamSocket next = listener.accept();
     if (next == null) {

@@ -6,8 +6,8 @@ import static dev.faultline.harness.linux.abi.Fcntl.SPLICE_F_NONBLOCK;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 
-import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.FdInfo;
 import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.trace.BadAddressException;
@@ -43,9 +43,8 @@ final class SpliceCalls implements SyscallHandler {
       return new Endpoint((int) fd, OpenDescriptor.find(call, (int) fd), offsetAddress);
     }
 
-    /** Returns whether the descriptor is certainly invalid. The kernel checks real descriptors. */
-    boolean isBadFd() {
-      return emulated == null && (fd < 0 || fd >= FdTable.FIRST_EMULATED);
+    boolean isBadFd(Call call) {
+      return emulated == null && !FdInfo.isOpenForIo(call, fd);
     }
 
     boolean isPipe() {
@@ -97,7 +96,7 @@ final class SpliceCalls implements SyscallHandler {
     Endpoint to = Endpoint.of(call, fdOut, 0);
     return from.isPipe() && to.isPipe()
         ? copyFromEmulated(call, from, to, call.argument(2), call.argument(3))
-        : from.isBadFd() || to.isBadFd() ? -Errno.EBADF : -Errno.EINVAL;
+        : from.isBadFd(call) || to.isBadFd(call) ? -Errno.EBADF : -Errno.EINVAL;
   }
 
   /** Implements vmsplice(2) as a plain read or write of the pipe. The flags are ignored. */
@@ -115,7 +114,7 @@ final class SpliceCalls implements SyscallHandler {
   /** Implements sendfile(2). The source must be a real file. */
   private long sendfile(Call call, Endpoint from, Endpoint to, long maxBytes)
       throws BadAddressException {
-    if (from.isBadFd() || to.isBadFd()) {
+    if (from.isBadFd(call) || to.isBadFd(call)) {
       return -Errno.EBADF;
     }
     if (from.emulated != null) {
@@ -131,7 +130,7 @@ final class SpliceCalls implements SyscallHandler {
   /** Implements splice(2). */
   private long splice(Call call, Endpoint from, Endpoint to, long maxBytes, long flags)
       throws BadAddressException {
-    if (from.isBadFd() || to.isBadFd()) {
+    if (from.isBadFd(call) || to.isBadFd(call)) {
       return -Errno.EBADF;
     }
     if ((from.isPipe() && from.offsetAddress != 0) || (to.isPipe() && to.offsetAddress != 0)) {

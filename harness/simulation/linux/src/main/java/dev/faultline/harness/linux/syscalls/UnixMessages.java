@@ -10,7 +10,6 @@ import static dev.faultline.harness.simulation.kernel.Socket.SCM_RIGHTS;
 import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_CMSGHDR;
 import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
 
-import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.fs.OpenFile;
 import dev.faultline.harness.linux.net.InFlightFile;
 import dev.faultline.harness.linux.net.MessageHeader;
@@ -18,6 +17,7 @@ import dev.faultline.harness.linux.net.SocketAddresses;
 import dev.faultline.harness.linux.net.UnixSocket;
 import dev.faultline.harness.linux.net.UnixSocketNames;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.FdAllocator;
 import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
@@ -164,7 +164,7 @@ final class UnixMessages {
         control.putInt(
             each instanceof InFlightFile sent
                 ? (int) sent.install(call, isCloseOnExec)
-                : call.process().fds().add(each, isCloseOnExec, FdTable.FIRST_EMULATED));
+                : FdAllocator.install(call, each, isCloseOnExec));
       }
       Structs.write(call, header.control(), control);
       received.controlLength = Math.ceilDiv(length, Long.BYTES) * Long.BYTES;

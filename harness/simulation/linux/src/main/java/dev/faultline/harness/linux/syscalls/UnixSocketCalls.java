@@ -17,13 +17,12 @@ import dev.faultline.harness.linux.net.SocketAddresses;
 import dev.faultline.harness.linux.net.UnixSocket;
 import dev.faultline.harness.linux.net.UnixSocketNames;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.FdAllocator;
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.trace.BadAddressException;
-import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Errno;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the calls that create, bind, connect and shut down Unix domain sockets. See unix(7). */
@@ -97,11 +96,7 @@ final class UnixSocketCalls implements SyscallHandler {
     }
     UnixSocket other = new UnixSocket(owner, kind);
     UnixSocket.pair(created, other, credentials(call));
-    ByteBuffer fds = Structs.allocate(2 * Integer.BYTES);
-    fds.putInt(OpenDescriptor.open(call, created, call.argument(1)));
-    fds.putInt(OpenDescriptor.open(call, other, call.argument(1)));
-    Structs.write(call, call.argument(3), fds);
-    return 0;
+    return OpenDescriptor.openPair(call, created, other, call.argument(1), call.argument(3));
   }
 
   /** Reads the name in a {@code struct sockaddr_un}. Returns null if the address is not one. */
@@ -146,6 +141,9 @@ final class UnixSocketCalls implements SyscallHandler {
       throws BadAddressException {
     if (!listener.isListening()) {
       return -Errno.EINVAL;
+    }
+    if (!call.isRetry() && FdAllocator.isExhausted(call)) {
+      return -Errno.EMFILE; // The connection stays in the queue.
     }
     UnixSocket next = listener.accept();
     if (next == null) {

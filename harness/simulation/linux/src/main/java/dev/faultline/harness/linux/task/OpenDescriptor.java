@@ -5,8 +5,10 @@ import static dev.faultline.harness.linux.abi.Fcntl.O_NONBLOCK;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
 
-import dev.faultline.harness.linux.fs.FdTable;
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.OpenFile;
+import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Descriptor;
 import org.jspecify.annotations.Nullable;
 
@@ -32,15 +34,34 @@ public final class OpenDescriptor extends OpenFile {
 
   /**
    * Allocates a descriptor for {@code created}, honoring O_NONBLOCK and O_CLOEXEC in {@code flags}.
-   * The SOCK_*, EFD_* and similar flags have the same values.
+   * The SOCK_*, EFD_* and similar flags have the same values. Returns the descriptor or a negated
+   * errno.
    */
   public static int open(Call call, Descriptor created, long flags) {
-    return call.process()
-        .fds()
-        .add(
-            new OpenDescriptor(created, (flags & O_NONBLOCK) != 0),
-            (flags & O_CLOEXEC) != 0,
-            FdTable.FIRST_EMULATED);
+    return FdAllocator.install(
+        call, new OpenDescriptor(created, (flags & O_NONBLOCK) != 0), (flags & O_CLOEXEC) != 0);
+  }
+
+  /**
+   * Opens both files or neither, and stores their descriptors at {@code address}. Returns 0 or a
+   * negated errno.
+   */
+  public static int openPair(
+      Call call, Descriptor first, Descriptor second, long flags, long address)
+      throws BadAddressException {
+    int firstFd = open(call, first, flags);
+    if (firstFd < 0) {
+      return firstFd;
+    }
+    int secondFd = open(call, second, flags);
+    if (secondFd < 0) {
+      call.process().fds().close(firstFd);
+      call.inject(SystemCall.CLOSE, firstFd);
+      return secondFd;
+    }
+    Structs.write(
+        call, address, Structs.allocate(2 * Integer.BYTES).putInt(firstFd).putInt(secondFd));
+    return 0;
   }
 
   /** The saved state of a blocked call: its file and the bytes transferred so far. */

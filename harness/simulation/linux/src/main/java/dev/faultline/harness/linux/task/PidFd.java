@@ -21,9 +21,13 @@ public final class PidFd extends Descriptor {
    * have O_NONBLOCK.
    */
   public static int open(Call call, LinuxProcess target, long flags) {
+    return OpenDescriptor.open(call, of(target), flags | O_CLOEXEC);
+  }
+
+  static PidFd of(LinuxProcess target) {
     PidFd file = new PidFd(target);
     target.pidFds().add(file);
-    return OpenDescriptor.open(call, file, flags | O_CLOEXEC);
+    return file;
   }
 
   /** Returns the process that descriptor {@code fd} refers to, or null if it is no pidfd. */

@@ -8,6 +8,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.task.BusyLoopWatchdog.Interruption;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.CLibrary;
@@ -114,23 +115,7 @@ public final class ProcessLifecycle {
       }
       if (stop == Tracee.SECCOMP_STOP) {
         thread.beginCall();
-        if (thread.isKnownSyscall() && SeccompFilter.UNSUPPORTED.contains(thread.syscall())) {
-          thread.complete(SyscallTable.refuse(thread));
-          continue;
-        }
-        if (thread.isKnownSyscall() && HardwareRandom.intercept(thread)) {
-          continue;
-        }
-        if (thread.isKnownSyscall() && MappingMonitor.observeUnscheduled(thread)) {
-          thread.endCall();
-          continue;
-        }
-        if (thread.isKnownSyscall() && SeccompFilter.isUnscheduled(thread.syscall(), node)) {
-          var _ =
-              CallSiteMonitor.report(thread); // With failpoints, such calls are scheduled instead.
-          if (!ProcPath.intercept(thread)) {
-            kernel.events().runUnscheduled(thread, node.writeMonitor()::run);
-          }
+        if (thread.isKnownSyscall() && handleUnscheduled(thread)) {
           continue;
         }
       }
@@ -187,6 +172,34 @@ public final class ProcessLifecycle {
         }
       }
     }
+  }
+
+  /** Handles a call if it is one that the scheduler must not see, and returns whether it was. */
+  private boolean handleUnscheduled(LinuxThread thread) {
+    long result =
+        SeccompFilter.UNSUPPORTED.contains(thread.syscall())
+            ? SyscallTable.refuse(thread)
+            : SeccompFilter.restrict(thread);
+    if (result != SyscallHandler.PASS_THROUGH) {
+      thread.complete(result);
+      return true;
+    }
+    if (HardwareRandom.intercept(thread) || FdAllocator.interceptUnscheduled(thread)) {
+      return true;
+    }
+    if (MappingMonitor.observeUnscheduled(thread)) {
+      thread.endCall();
+      return true;
+    }
+    LinuxNode node = thread.process().node();
+    if (!SeccompFilter.isUnscheduled(thread.syscall(), node)) {
+      return false;
+    }
+    var _ = CallSiteMonitor.report(thread); // With failpoints, such calls are scheduled instead.
+    if (!ProcPath.intercept(thread)) {
+      kernel.events().runUnscheduled(thread, node.writeMonitor()::run);
+    }
+    return true;
   }
 
   /**
@@ -269,7 +282,7 @@ public final class ProcessLifecycle {
 
   /** Runs a restarted call up to its seccomp stop, so that it can be passed to the kernel. */
   void reenterCall(LinuxThread thread) {
-    int stop = thread.tracee.resume(Tracee.Until.SECCOMP, 0);
+    int stop = thread.tracee.resumeWithSignalsBlocked();
     if (stop != Tracee.SECCOMP_STOP) {
       throw new IllegalStateException(
           "expected a seccomp stop after restarting a call, but got stop " + stop);
@@ -314,12 +327,22 @@ public final class ProcessLifecycle {
   }
 
   /**
-   * Swaps the kernel's pidfd for an emulated one. The former is closed when the clone call ends.
+   * Swaps the kernel's pidfd for an emulated one. The former becomes its placeholder, or is closed
+   * when the clone call ends.
    */
   private static void replacePidfd(LinuxThread parent, LinuxProcess child, long address)
       throws BadAddressException {
-    parent.saveState(new KernelPidfd(Structs.readInt(parent, address)));
-    Structs.writeInt(parent, address, PidFd.open(parent, child, 0));
+    FdTable table = parent.process().fds();
+    int fd = Structs.readInt(parent, address);
+    if (!table.isUnified()) {
+      parent.saveState(new KernelPidfd(fd));
+      fd = table.lowestFree(0);
+      Structs.writeInt(parent, address, fd);
+    }
+    table.put(
+        fd,
+        new OpenDescriptor(PidFd.of(child), /* isNonBlocking= */ false),
+        /* isCloseOnExec= */ true);
   }
 
   private record KernelPidfd(int fd) {}
@@ -360,6 +383,9 @@ public final class ProcessLifecycle {
     thread.tracee.setId(process.hostPid());
     thread.setClearChildTid(0);
     process.exec();
+    if (process.fds().isUnified()) {
+      thread.tracee.setFileLimit(FdTable.LIMIT); // Mapping the shared page takes a descriptor.
+    }
     execSetup.prepare(thread, null);
     HardwareRandom.onExec(thread);
     releaseVforkParent(process);

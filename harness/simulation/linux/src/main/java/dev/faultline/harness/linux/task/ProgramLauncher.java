@@ -42,9 +42,12 @@ public final class ProgramLauncher {
     }
   }
 
-  /** The limit on open files keeps the kernel's descriptors below the emulated ones. */
+  /**
+   * The limit on open files keeps the kernel's descriptors below the emulated ones. See {@link
+   * FdAllocator}.
+   */
   private static final String SCRIPT =
-      "read go; ulimit -c 0; ulimit -s 8192; ulimit -n "
+      "read go; ulimit -c 0; ulimit -s 8192; ulimit -S -n "
           + FdTable.FIRST_EMULATED
           + "; umask 022; exec >>\"$1\" 2>&1; shift; unset PWD OLDPWD SHLVL;"
           + " kill -s USR1 $$ && exec \"$@\" </dev/null";

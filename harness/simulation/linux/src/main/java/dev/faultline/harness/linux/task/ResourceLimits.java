@@ -17,8 +17,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The resource limits that a process sees, which are the same on every host. They are not enforced.
- * The kernel applies its own, including a lower RLIMIT_NOFILE. See getrlimit(2).
+ * The resource limits that a process sees, which are the same on every host. Only RLIMIT_NOFILE is
+ * enforced, by the {@link FdAllocator}. See getrlimit(2).
  */
 public final class ResourceLimits {
 
@@ -46,6 +46,11 @@ public final class ResourceLimits {
   private void set(int resource, long value) {
     softLimits[resource] = value;
     hardLimits[resource] = value;
+  }
+
+  /** Returns the soft RLIMIT_NOFILE. */
+  long maxOpenFiles() {
+    return softLimits[RLIMIT_NOFILE];
   }
 
   /** Implements prlimit(2), getrlimit(2) and setrlimit(2). Either address may be 0. */

@@ -1,6 +1,8 @@
 package dev.faultline.harness.linux.task;
 
 import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
+import static dev.faultline.harness.linux.abi.Fcntl.F_DUPFD;
+import static dev.faultline.harness.linux.abi.Fcntl.F_DUPFD_CLOEXEC;
 import static dev.faultline.harness.linux.abi.Fcntl.F_GETLK;
 import static dev.faultline.harness.linux.abi.Fcntl.F_OFD_GETLK;
 import static dev.faultline.harness.linux.abi.Fcntl.F_OFD_SETLKW;
@@ -100,7 +102,6 @@ final class SeccompFilter {
           FGETXATTR,
           LISTXATTR,
           SHMDT,
-          MEMFD_CREATE,
           UTIME,
           UTIMES,
           FUTIMESAT,
@@ -187,14 +188,10 @@ final class SeccompFilter {
     allowed.removeIf(call -> isMonitored(call, confinement));
     returnIfOneOf(code, allowed, SECCOMP_RET_ALLOW);
     returnIfOneOf(code, SILENT_ENOSYS_CALLS, SECCOMP_RET_ERRNO | Errno.ENOSYS);
-    // The owner of a descriptor gets SIGIO, and the kernel would take the id for a host process.
-    skipOnRealFds(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN, 0);
-    skipOnRealFds(code, FCNTL, JUMP_IF_EQUAL, F_SETOWN_EX, 0);
     if (confinement == Confinement.LANDLOCK) {
-      // Landlock allows requests such as FS_IOC_SETFLAGS on a file that is open for reading.
-      skipOnRealFds(code, IOCTL, JUMP_IF_SET, IOC_IN, Errno.ENOTTY);
+      traceWritingIoctls(code);
     }
-    traceLocks(code);
+    traceFcntlCommands(code);
     traceDirectIo(code);
     int remaining = UNSCHEDULED_ON_REAL_FDS.size();
     for (SystemCall each : UNSCHEDULED_ON_REAL_FDS) {
@@ -209,27 +206,57 @@ final class SeccompFilter {
     return program(code, address);
   }
 
-  /** Skips a call on a kernel descriptor if its command matches, and returns {@code errno}. */
-  private static void skipOnRealFds(
-      ByteBuffer code, SystemCall call, int comparison, int command, int errno) {
-    add(code, JUMP_IF_EQUAL, 0, 6, call.number());
-    add(code, LOAD, 0, 0, SECCOMP_DATA_ARGS);
-    add(code, JUMP_IF_AT_LEAST, 3, 0, FdTable.FIRST_EMULATED);
+  /** Traces the ioctl(2) requests that {@link #restrict} may reject. */
+  private static void traceWritingIoctls(ByteBuffer code) {
+    add(code, JUMP_IF_EQUAL, 0, 4, IOCTL.number());
     add(code, LOAD, 0, 0, SECOND_ARGUMENT);
-    add(code, comparison, 0, 1, command);
-    add(code, RETURN, 0, 0, SECCOMP_RET_ERRNO | errno);
+    add(code, JUMP_IF_SET, 0, 1, IOC_IN);
+    add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
     add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
   }
 
-  /** Traces the fcntl(2) commands that block for a lock or reveal the pid of its holder. */
-  private static void traceLocks(ByteBuffer code) {
-    add(code, JUMP_IF_EQUAL, 0, 7, FCNTL.number());
+  /**
+   * Returns the result of a call that must be skipped because it would affect the host through a
+   * real descriptor, and otherwise {@link SyscallHandler#PASS_THROUGH}. The filter cannot decide
+   * that, because any number can belong to an emulated file.
+   */
+  static long restrict(Call thread) {
+    int command = (int) thread.argument(1);
+    // The owner of a descriptor gets SIGIO, and the kernel would take the id for a host process.
+    boolean setsOwner =
+        thread.syscall() == FCNTL && (command == F_SETOWN || command == F_SETOWN_EX);
+    // Landlock allows requests such as FS_IOC_SETFLAGS on a file that is open for reading.
+    boolean changesFile =
+        thread.syscall() == IOCTL
+            && (command & IOC_IN) != 0
+            && thread.process().node().view().confinement() == Confinement.LANDLOCK;
+    if (!(setsOwner || changesFile) || OpenDescriptor.of(thread) != null) {
+      return SyscallHandler.PASS_THROUGH;
+    }
+    return setsOwner ? 0 : -Errno.ENOTTY;
+  }
+
+  /**
+   * Traces the fcntl(2) commands that block for a lock, involve a process id, or need the {@link
+   * FdAllocator}.
+   */
+  private static void traceFcntlCommands(ByteBuffer code) {
+    List<Integer> commands =
+        List.of(
+            F_SETLKW,
+            F_OFD_SETLKW,
+            F_GETLK,
+            F_OFD_GETLK,
+            F_SETOWN,
+            F_SETOWN_EX,
+            F_DUPFD,
+            F_DUPFD_CLOEXEC);
+    add(code, JUMP_IF_EQUAL, 0, 2 * commands.size() + 2, FCNTL.number());
     add(code, LOAD, 0, 0, SECOND_ARGUMENT);
-    add(code, JUMP_IF_EQUAL, 3, 0, F_SETLKW);
-    add(code, JUMP_IF_EQUAL, 2, 0, F_OFD_SETLKW);
-    add(code, JUMP_IF_EQUAL, 1, 0, F_GETLK);
-    add(code, JUMP_IF_EQUAL, 0, 1, F_OFD_GETLK);
-    add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
+    for (int command : commands) {
+      add(code, JUMP_IF_EQUAL, 0, 1, command);
+      add(code, RETURN, 0, 0, SECCOMP_RET_TRACE);
+    }
     add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
   }
 

@@ -3,7 +3,6 @@ package dev.faultline.harness.linux.task;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.linux.abi.SystemCall;
-import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.simulation.kernel.Errno;
 import java.util.Arrays;
@@ -84,6 +83,8 @@ public final class SyscallTable {
     this.emulatedFds = emulatedFds;
     Arrays.fill(handlers, UNKNOWN);
     register(call -> SyscallHandler.PASS_THROUGH, FD_CALLS.toArray(SystemCall[]::new));
+    // Another thread may have replaced an emulated file since the call stopped.
+    register(SeccompFilter::restrict, FCNTL, IOCTL);
   }
 
   /** Returns whether the first argument of {@code call} is a file descriptor. */
@@ -129,7 +130,10 @@ public final class SyscallTable {
       boolean isEmulated =
           FD_CALLS.contains(call.syscall())
               && (OpenDescriptor.of(call) != null
-                  || (int) call.argument(0) >= FdTable.FIRST_EMULATED);
+                  || !call.process().fds().isInKernelRange((int) call.argument(0)));
+      if (!isEmulated) {
+        FdAllocator.beforeRealCall(call);
+      }
       long result = (isEmulated ? emulatedFds : handlers[call.syscall().ordinal()]).handle(call);
       boolean isError = result < 0 && result > SyscallHandler.YIELD;
       return isError ? call.process().node().writeMonitor().observe(call, result) : result;

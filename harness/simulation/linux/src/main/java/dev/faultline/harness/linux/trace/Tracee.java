@@ -43,6 +43,7 @@ import static dev.faultline.harness.linux.abi.Ptrace.SIZEOF_USER_FPREGS_STRUCT;
 import static dev.faultline.harness.linux.abi.Ptrace.SIZEOF_USER_REGS_STRUCT;
 import static dev.faultline.harness.linux.abi.Ptrace.XSAVE_HDR_OFFSET;
 import static dev.faultline.harness.linux.abi.Ptrace.XSAVE_HDR_SIZE;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_NOFILE;
 import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
 import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
 import static dev.faultline.harness.linux.abi.Signal.SIGTRAP;
@@ -193,6 +194,15 @@ public final class Tracee {
     return await();
   }
 
+  /** Like {@link #resume} until a seccomp stop, but signals stay pending. */
+  public int resumeWithSignalsBlocked() {
+    long mask = blockedSignals();
+    setSignalMask(~0L);
+    int stop = resume(Until.SECCOMP, 0);
+    setSignalMask(mask);
+    return stop;
+  }
+
   /** Waits for the next stop, and returns it as {@link #resume} does. */
   public int await() {
     return await(__WALL);
@@ -240,6 +250,15 @@ public final class Tracee {
     long error =
         libc.call(SystemCall.GET_ROBUST_LIST, tid, result.address(), result.address() + Long.BYTES);
     return error < 0 ? 0 : result.get(JAVA_LONG, 0);
+  }
+
+  /** Sets the soft RLIMIT_NOFILE as far as the hard limit allows, and returns the new value. */
+  public long setFileLimit(long limit) {
+    libc.call(SystemCall.PRLIMIT64, tid, RLIMIT_NOFILE, 0, result.address(), 0, 0);
+    long granted = Math.min(limit, result.get(JAVA_LONG, Long.BYTES));
+    result.set(JAVA_LONG, 0, granted);
+    libc.call(SystemCall.PRLIMIT64, tid, RLIMIT_NOFILE, result.address(), 0, 0, 0);
+    return granted;
   }
 
   /** Returns the thread's signal mask. Bit 0 stands for signal 1. */

@@ -20,20 +20,20 @@ class FdTableTest {
 
   @Test
   void aFileGetsTheLowestFreeDescriptor() {
-    int first = files.add(new Thing(), false, FdTable.FIRST_EMULATED);
-    int second = files.add(new Thing(), false, FdTable.FIRST_EMULATED);
-    int third = files.add(new Thing(), false, FdTable.FIRST_EMULATED);
+    int first = add(new Thing(), false);
+    int second = add(new Thing(), false);
+    int third = add(new Thing(), false);
     files.close(second);
 
     assertThat(first).isEqualTo(FdTable.FIRST_EMULATED);
     assertThat(third).isEqualTo(FdTable.FIRST_EMULATED + 2);
-    assertThat(files.add(new Thing(), false, FdTable.FIRST_EMULATED)).isEqualTo(second);
+    assertThat(add(new Thing(), false)).isEqualTo(second);
   }
 
   @Test
   void aFileClosesWithItsLastDescriptor() {
     Thing thing = new Thing();
-    int number = files.add(thing, false, FdTable.FIRST_EMULATED);
+    int number = add(thing, false);
     files.put(1, thing, false);
     FdTable child = files.fork();
 
@@ -48,7 +48,7 @@ class FdTableTest {
   @Test
   void reinstallingAFileAtItsDescriptorKeepsItOpen() {
     Thing thing = new Thing();
-    int number = files.add(thing, false, FdTable.FIRST_EMULATED);
+    int number = add(thing, false);
     files.put(number, thing, false);
     assertThat(thing.ends).isZero();
   }
@@ -57,8 +57,8 @@ class FdTableTest {
   void execClosesCloseOnExecDescriptors() {
     Thing kept = new Thing();
     Thing closed = new Thing();
-    int first = files.add(closed, true, FdTable.FIRST_EMULATED);
-    int second = files.add(kept, true, FdTable.FIRST_EMULATED);
+    int first = add(closed, true);
+    int second = add(kept, true);
     files.setCloseOnExec(second, false);
 
     files.exec();
@@ -66,5 +66,11 @@ class FdTableTest {
     assertThat(files.get(first)).isNull();
     assertThat(files.get(second)).isSameAs(kept);
     assertThat(closed.ends).isEqualTo(1);
+  }
+
+  private int add(OpenFile file, boolean isCloseOnExec) {
+    int fd = files.lowestFree(0);
+    files.put(fd, file, isCloseOnExec);
+    return fd;
   }
 }
