@@ -57,6 +57,8 @@ class ConformanceIT {
         "pipes",
         "fifos",
         "closing",
+        "fdlinks",
+        "deep",
         "descriptors",
         "inotify",
         "interfaces",

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** An open end of a {@link Pipe}. The end of a FIFO can be open for both reading and writing. */
 public final class PipeEnd extends Descriptor {
 
-  /** The capacity of a pipe, as on Linux by default. */
-  public static final int MAX_BYTES = 1 << 16;
-
   /** PIPE_BUF: writes of up to this many bytes are atomic. */
   private static final int PIPE_BUF = 1 << 12;
 
@@ -39,6 +36,17 @@ public final class PipeEnd extends Descriptor {
     PipeEnd readEnd = pipe.open(owner, /* reads= */ true, /* writes= */ false);
     readEnd.writeEnd = pipe.open(owner, /* reads= */ false, /* writes= */ true);
     return readEnd;
+  }
+
+  public Pipe pipe() {
+    return pipe;
+  }
+
+  /** Opens another end of the same pipe, which does not wait for an opposite one. */
+  public PipeEnd reopen(boolean reads, boolean writes) {
+    PipeEnd opened = pipe.open(owner(), reads, writes);
+    opened.onPeerOpened();
+    return opened;
   }
 
   /** Returns the write end that {@link #create} opened together with this read end. */
@@ -83,7 +91,7 @@ public final class PipeEnd extends Descriptor {
   }
 
   private boolean hasRoom() {
-    return content.size() <= MAX_BYTES - PIPE_BUF;
+    return content.size() <= pipe.capacity() - PIPE_BUF;
   }
 
   public boolean isReadEnd() {
@@ -131,7 +139,7 @@ public final class PipeEnd extends Descriptor {
     if (isClosed() || !pipe.hasReader()) {
       return -Errno.EPIPE;
     }
-    int count = Math.min(from.remaining(), MAX_BYTES - content.size());
+    int count = Math.min(from.remaining(), pipe.capacity() - content.size());
     if (count < Math.min(from.remaining(), PIPE_BUF)) {
       return -Errno.EAGAIN;
     }

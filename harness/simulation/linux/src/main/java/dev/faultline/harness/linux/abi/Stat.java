@@ -6,6 +6,7 @@ public final class Stat {
   // File types and permissions. See inode(7).
   public static final int S_IFMT = 0170000;
   public static final int S_IFSOCK = 0140000;
+  public static final int S_IFLNK = 0120000;
   public static final int S_IFREG = 0100000;
   public static final int S_IFBLK = 060000;
   public static final int S_IFDIR = 040000;
@@ -61,8 +62,9 @@ public final class Stat {
   public static final int D_TYPE = 18;
   public static final int D_NAME = 19;
 
-  // A value of d_type.
+  // Values of d_type.
   public static final byte DT_DIR = 4;
+  public static final byte DT_LNK = 10;
 
   // Limits of path resolution. See path_resolution(7).
   public static final int PATH_MAX = 4096;

@@ -51,9 +51,13 @@ public final class LinuxDisk extends ProgramDisk {
   }
 
   /** Returns whether {@code file} is, or links to, a regular file in the data directory. */
-  public boolean hasFile(Path file) throws IOException {
-    return Files.isRegularFile(file)
-        && model().contains(Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file);
+  public boolean hasFile(Path file) {
+    try {
+      return Files.isRegularFile(file)
+          && model().contains(Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file);
+    } catch (IOException _) {
+      return false; // Its path is longer than PATH_MAX.
+    }
   }
 
   /** Returns the deterministic metadata of the machine's files. */

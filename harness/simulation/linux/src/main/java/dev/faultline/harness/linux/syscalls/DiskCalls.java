@@ -95,7 +95,7 @@ final class DiskCalls implements SyscallHandler {
   }
 
   /** Returns whether changes to {@code file} must be reported to the crash model. */
-  private static boolean isTracked(Call call, Path file) throws IOException {
+  private static boolean isTracked(Call call, Path file) {
     return disk(call).tracksWrites() && disk(call).hasFile(file);
   }
 

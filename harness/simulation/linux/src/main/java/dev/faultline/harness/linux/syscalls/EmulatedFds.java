@@ -1,6 +1,7 @@
 package dev.faultline.harness.linux.syscalls;
 
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static dev.faultline.harness.linux.abi.SystemCall.COPY_FILE_RANGE;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_UNIX;
 
 import dev.faultline.harness.linux.net.UnixSocket;
@@ -68,6 +69,7 @@ final class EmulatedFds implements SyscallHandler {
         SPLICE,
         TEE,
         VMSPLICE,
+        COPY_FILE_RANGE,
         DUP2,
         DUP3);
   }
@@ -102,7 +104,7 @@ final class EmulatedFds implements SyscallHandler {
               SELECT,
               PSELECT6 ->
               polling;
-          case SENDFILE, SPLICE, TEE, VMSPLICE -> splices;
+          case SENDFILE, SPLICE, TEE, VMSPLICE, COPY_FILE_RANGE -> splices;
           case INOTIFY_INIT, INOTIFY_INIT1, INOTIFY_ADD_WATCH, INOTIFY_RM_WATCH -> inotify;
           default -> files;
         };

@@ -29,20 +29,6 @@ import static dev.faultline.harness.linux.abi.Ioctl.FIONBIO;
 import static dev.faultline.harness.linux.abi.Ioctl.FIONCLEX;
 import static dev.faultline.harness.linux.abi.Ioctl.FIONREAD;
 import static dev.faultline.harness.linux.abi.Ioctl.TIOCOUTQ;
-import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
-import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STAT;
-import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STATX;
-import static dev.faultline.harness.linux.abi.Stat.STATX_BASIC_STATS;
-import static dev.faultline.harness.linux.abi.Stat.STX_BLKSIZE;
-import static dev.faultline.harness.linux.abi.Stat.STX_MASK;
-import static dev.faultline.harness.linux.abi.Stat.STX_MODE;
-import static dev.faultline.harness.linux.abi.Stat.STX_NLINK;
-import static dev.faultline.harness.linux.abi.Stat.ST_BLKSIZE;
-import static dev.faultline.harness.linux.abi.Stat.ST_MODE;
-import static dev.faultline.harness.linux.abi.Stat.ST_NLINK;
-import static dev.faultline.harness.linux.abi.Stat.S_IFCHR;
-import static dev.faultline.harness.linux.abi.Stat.S_IFIFO;
-import static dev.faultline.harness.linux.abi.Stat.S_IFSOCK;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
 
@@ -62,18 +48,12 @@ import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.kernel.NetworkSocket;
 import dev.faultline.harness.simulation.kernel.PipeEnd;
-import java.nio.ByteBuffer;
 
 /**
  * Handles the generic calls on emulated file descriptors: read, write, close, dup, fcntl, ioctl,
  * lseek and the stat family.
  */
 final class FdCalls implements SyscallHandler {
-
-  private static final int SOCKET_MODE = S_IFSOCK | 0777;
-  private static final int PIPE_MODE = S_IFIFO | 0600;
-  private static final int DEVICE_MODE = S_IFCHR | 0666;
-  private static final int OTHER_MODE = 0600;
 
   private final ReadWriteCalls transfers;
   private final LoopbackNetwork network;
@@ -104,13 +84,12 @@ final class FdCalls implements SyscallHandler {
       case DUP2, DUP3 -> dup2(call, file, fd);
       case FCNTL -> fcntl(call, file, fd);
       case IOCTL -> ioctl(call, file, fd);
-      case FSTAT -> fstat(call, file, call.argument(1));
-      case NEWFSTATAT -> fstat(call, file, call.argument(2));
+      case FSTAT, NEWFSTATAT, STATX -> EmulatedInodes.stat(call, file.descriptor());
       case LSEEK -> isSeekable(file.descriptor()) ? 0 : -Errno.ESPIPE;
       case PREAD64, PWRITE64, PREADV, PWRITEV, PREADV2, PWRITEV2 -> -Errno.ESPIPE;
       case FSYNC, FDATASYNC, FTRUNCATE, SYNC_FILE_RANGE -> -Errno.EINVAL;
       case FLOCK -> 0;
-      case STATX -> statx(call, file);
+
       default -> -Errno.EINVAL;
     };
   }
@@ -125,17 +104,6 @@ final class FdCalls implements SyscallHandler {
     return call.syscall() == READV
         ? transfers.read(call, file, parts, 0)
         : transfers.write(call, file, parts, 0);
-  }
-
-  /** Implements statx(2). Only the block size, link count and mode are filled in. */
-  private static long statx(Call call, OpenDescriptor file) throws BadAddressException {
-    ByteBuffer stat = Structs.allocate(SIZEOF_STATX);
-    stat.putInt(STX_MASK, STATX_BASIC_STATS)
-        .putInt(STX_BLKSIZE, PAGE_SIZE)
-        .putInt(STX_NLINK, 1)
-        .putShort(STX_MODE, (short) mode(file));
-    Structs.write(call, call.argument(4), stat);
-    return 0;
   }
 
   /** Returns whether lseek(2) succeeds. It does so, without effect, except on pipes and sockets. */
@@ -243,8 +211,12 @@ final class FdCalls implements SyscallHandler {
       case F_GETOWN_EX -> getOwnerEx(call, file, argument);
       case F_SETOWN_EX, F_SETSIG ->
           call.refuse("fcntl command " + command + " on sockets and pipes", Errno.EINVAL);
-      case F_GETPIPE_SZ, F_SETPIPE_SZ ->
-          file.descriptor() instanceof PipeEnd ? PipeEnd.MAX_BYTES : -Errno.EBADF;
+      case F_GETPIPE_SZ ->
+          file.descriptor() instanceof PipeEnd end ? end.pipe().capacity() : -Errno.EBADF;
+      case F_SETPIPE_SZ ->
+          file.descriptor() instanceof PipeEnd end
+              ? end.pipe().resize((int) argument)
+              : -Errno.EBADF;
       default -> -Errno.EINVAL;
     };
   }
@@ -289,26 +261,6 @@ final class FdCalls implements SyscallHandler {
             : -Errno.ENOTTY;
       }
     }
-    return 0;
-  }
-
-  private static int mode(OpenDescriptor file) {
-    if (file.descriptor() instanceof DevRandom) {
-      return DEVICE_MODE;
-    }
-    return isSocket(file.descriptor())
-        ? SOCKET_MODE
-        : file.descriptor() instanceof PipeEnd ? PIPE_MODE : OTHER_MODE;
-  }
-
-  /** Implements fstat(2). Only the link count, mode and block size are filled in. */
-  private static long fstat(Call call, OpenDescriptor file, long statAddress)
-      throws BadAddressException {
-    ByteBuffer stat = Structs.allocate(SIZEOF_STAT);
-    stat.putLong(ST_NLINK, 1);
-    stat.putInt(ST_MODE, mode(file));
-    stat.putLong(ST_BLKSIZE, PAGE_SIZE);
-    Structs.write(call, statAddress, stat);
     return 0;
   }
 }

@@ -115,9 +115,10 @@ final class FifoCalls implements SyscallHandler {
 
   /** Returns the file that a call opens if it is one of the node's FIFOs, or else null. */
   private static @Nullable FileId findFifo(Call call) throws BadAddressException {
-    Path path = DirectoryEntryCalls.resolvePath(call, 0);
+    Path named = DirectoryEntryCalls.resolvePath(call, 0);
+    Path path = call.process().node().view().onHost(named);
     try {
-      if (call.process().node().view().writableRoot(path) == null
+      if (call.process().node().view().writableRoot(named) == null
           || ((int) Files.getAttribute(path, "unix:mode", NOFOLLOW_LINKS) & S_IFMT) != S_IFIFO) {
         return null;
       }

@@ -4,12 +4,14 @@ import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
 import static dev.faultline.harness.linux.abi.Fcntl.SEEK_CUR;
 import static dev.faultline.harness.linux.abi.Fcntl.SEEK_SET;
 import static dev.faultline.harness.linux.abi.Stat.DT_DIR;
+import static dev.faultline.harness.linux.abi.Stat.DT_LNK;
 import static dev.faultline.harness.linux.abi.Stat.D_RECLEN;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.faultline.harness.linux.fs.DirectoryEntry;
+import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.FdInfo;
@@ -122,6 +124,9 @@ final class GetdentsCalls implements SyscallHandler {
       if (proc != null && proc.process() != null && proc.subpath().equals("/task")) {
         replaceIds(entries, proc.process().threads().stream().map(LinuxThread::tid));
       }
+      if (proc != null && proc.process() != null && proc.subpath().equals("/fd")) {
+        addEmulatedFds(entries, proc.process().fds());
+      }
       for (Path hidden : call.process().node().view().passedThrough()) {
         if (directory.equals(hidden.getParent())) {
           String name =
@@ -146,5 +151,17 @@ final class GetdentsCalls implements SyscallHandler {
   private static void replaceIds(List<DirectoryEntry> entries, Stream<Integer> ids) {
     entries.removeIf(entry -> Character.isDigit(entry.name().charAt(0)));
     ids.forEach(id -> entries.add(new DirectoryEntry(id.toString(), id, DT_DIR)));
+  }
+
+  /**
+   * Adds the emulated descriptors that would survive an execve(2). A child that does not find and
+   * close them keeps its parent's pipes open.
+   */
+  private static void addEmulatedFds(List<DirectoryEntry> entries, FdTable table) {
+    for (int fd : table.fds(0, FdTable.LIMIT)) {
+      if (!table.isInKernelRange(fd) && !table.isCloseOnExec(fd)) {
+        entries.add(new DirectoryEntry(Integer.toString(fd), fd, DT_LNK));
+      }
+    }
   }
 }

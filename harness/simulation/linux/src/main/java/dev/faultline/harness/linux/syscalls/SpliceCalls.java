@@ -86,8 +86,17 @@ final class SpliceCalls implements SyscallHandler {
               call.argument(4),
               call.argument(5));
       case TEE -> tee(call, arg0, arg1);
+      case COPY_FILE_RANGE -> copyFileRange(call);
       default -> vmsplice(call, arg0, arg1);
     };
+  }
+
+  /** Rejects a copy_file_range(2) unless both files are real. Programs then read and write. */
+  private static long copyFileRange(Call call) {
+    return OpenDescriptor.of(call) == null
+            && OpenDescriptor.find(call, (int) call.argument(2)) == null
+        ? PASS_THROUGH
+        : -Errno.EINVAL;
   }
 
   /** Implements tee(2). */

@@ -14,7 +14,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -43,6 +45,8 @@ public final class LinuxNode implements DescriptorOwner {
   private final RealFds realFds = new RealFds();
   private final TimeStampCounter tsc;
   private @Nullable CallSites callSites;
+  private final Map<Object, Long> inodeNumbers = new WeakHashMap<>();
+  private long lastInodeNumber;
   private int lastPid;
   private int lastAddressSpace;
   private boolean hasBusyLoops;
@@ -145,6 +149,13 @@ public final class LinuxNode implements DescriptorOwner {
   /** Allocates a virtual process or thread id. */
   int newPid() {
     return ++lastPid;
+  }
+
+  /**
+   * Returns the inode number of an emulated file. Numbers are assigned in the order of first use.
+   */
+  public long inodeNumber(Object file) {
+    return inodeNumbers.computeIfAbsent(file, _ -> ++lastInodeNumber);
   }
 
   int newAddressSpace() {

@@ -37,6 +37,7 @@ public final class LinuxThread implements Call {
           SystemCall.POLL,
           SystemCall.PPOLL);
 
+  private static final int STRING_CHUNK_BYTES = 256;
   private static final int POLLS_BEFORE_BACKOFF = 8;
   private static final int MAX_PROMPT_SYSMON_CHECKS = 1;
   private static final long SHORT_SLACK_NANOS = Duration.ofMillis(1).toNanos();
@@ -393,7 +394,8 @@ public final class LinuxThread implements Call {
   public String readString(long address) throws BadAddressException {
     StringBuilder text = new StringBuilder();
     for (long from = address; ; ) {
-      byte[] part = tracee.read(from, (int) (PAGE_SIZE - from % PAGE_SIZE));
+      byte[] part =
+          tracee.read(from, (int) Math.min(STRING_CHUNK_BYTES, PAGE_SIZE - from % PAGE_SIZE));
       for (int i = 0; i < part.length; i++) {
         if (part[i] == 0) {
           return text.append(new String(part, 0, i, StandardCharsets.ISO_8859_1)).toString();

@@ -39,9 +39,11 @@ public final class ProcessLifecycle {
 
   private final SpinDetector spinDetector = new SpinDetector();
   private final SharedPage page;
+  private final SyscallTable calls;
 
-  ProcessLifecycle(SimulatedKernel kernel, SharedPage page) {
+  ProcessLifecycle(SimulatedKernel kernel, SharedPage page, SyscallTable calls) {
     this.kernel = kernel;
+    this.calls = calls;
     this.signals = new Signals(kernel, libc);
     this.page = page;
     this.execSetup = new ExecSetup(page);
@@ -196,7 +198,7 @@ public final class ProcessLifecycle {
       return false;
     }
     var _ = CallSiteMonitor.report(thread); // With failpoints, such calls are scheduled instead.
-    if (!ProcPath.intercept(thread)) {
+    if (!calls.completeUnscheduled(thread) && !ProcPath.intercept(thread)) {
       kernel.events().runUnscheduled(thread, node.writeMonitor()::run);
     }
     return true;

@@ -72,7 +72,7 @@ public final class SimulatedKernel implements AutoCloseable {
     this.calls = new CallSiteMonitor(calls);
     this.events = new CallEvents(watch, scheduler::nowNanos);
     this.page = SharedPage.create(folder);
-    this.lifecycle = new ProcessLifecycle(this, page);
+    this.lifecycle = new ProcessLifecycle(this, page, calls);
     tracerThread.run(lifecycle::pinToCurrentCpu);
     this.futexes = new Futexes(scheduler::nowNanos);
   }

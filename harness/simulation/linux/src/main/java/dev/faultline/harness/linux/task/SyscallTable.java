@@ -8,6 +8,7 @@ import dev.faultline.harness.simulation.kernel.Errno;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Maps each system call to its handler. A call without one fails with ENOSYS and is logged. */
 @SuppressWarnings("EnumOrdinal") // An EnumMap is too slow for a lookup on every system call.
@@ -72,6 +73,8 @@ public final class SyscallTable {
   /** The handlers, indexed by {@link SystemCall#ordinal}. */
   private final SyscallHandler[] handlers = new SyscallHandler[SystemCall.values().length];
 
+  private final @Nullable SyscallHandler[] unscheduledHandlers =
+      new SyscallHandler[handlers.length];
   private final SyscallHandler emulatedFds;
 
   /**
@@ -118,6 +121,44 @@ public final class SyscallTable {
           };
       handlers[each.ordinal()] = first.equals(UNKNOWN) ? handler : chained;
     }
+  }
+
+  /**
+   * Adds a handler for {@code calls} that runs before the others, which get what it passes through.
+   */
+  public void registerFirst(SyscallHandler handler, SystemCall... calls) {
+    for (SystemCall each : calls) {
+      SyscallHandler others = handlers[each.ordinal()];
+      register(handler, each);
+      registerFallback(others, each);
+    }
+  }
+
+  /**
+   * Sets the handler of calls that the scheduler does not see. It must not block or inject a call.
+   */
+  public void registerUnscheduled(SyscallHandler handler, SystemCall... calls) {
+    for (SystemCall each : calls) {
+      unscheduledHandlers[each.ordinal()] = handler;
+    }
+  }
+
+  /**
+   * Completes a call that the scheduler does not see, if its handler does. Returns whether it did.
+   */
+  boolean completeUnscheduled(LinuxThread call) {
+    SyscallHandler handler = unscheduledHandlers[call.syscall().ordinal()];
+    long result;
+    try {
+      result = handler == null ? SyscallHandler.PASS_THROUGH : handler.handle(call);
+    } catch (BadAddressException _) {
+      result = -Errno.EFAULT;
+    }
+    if (result == SyscallHandler.PASS_THROUGH) {
+      return false;
+    }
+    call.complete(result);
+    return true;
   }
 
   /** Runs the handler for a thread's current call. See {@link SyscallHandler#handle}. */
