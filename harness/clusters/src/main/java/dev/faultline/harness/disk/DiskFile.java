@@ -88,6 +88,11 @@ final class DiskFile {
     return openCount > 0;
   }
 
+  /** Returns whether the file has more than one open file description. */
+  boolean isOpenTwice() {
+    return openCount > 1;
+  }
+
   void open() throws IOException {
     channel();
     openCount++;

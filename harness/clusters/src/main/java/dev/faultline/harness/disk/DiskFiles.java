@@ -356,7 +356,10 @@ final class DiskFiles {
   void sync(DiskFile file) throws IOException {
     CrashModel.Sync sync = modelOf(file).beginSync(file.path(), file.inode);
     if (state.failing()) {
-      modelOf(file).fail(sync);
+      // Only the caller gets the error, so the data must stay dirty for any other descriptor.
+      if (!file.isOpenTwice()) {
+        modelOf(file).fail(sync);
+      }
       throw injectedError(file.name(), ErrorNumber.EIO);
     }
     modelOf(file).complete(sync);

@@ -8,8 +8,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -49,6 +51,19 @@ public final class CrashModel implements Closeable {
 
     private Sync(List<Part> parts) {
       this.parts = parts;
+    }
+
+    /** Returns the inode numbers of the files whose data is lost if this sync fails. */
+    public Set<Long> inodes() {
+      Set<Long> inodes = new LinkedHashSet<>();
+      for (Part part : parts) {
+        if (part instanceof WholeFile file) {
+          inodes.add(file.inode);
+        } else if (part instanceof FileRange range) {
+          inodes.add(range.inode);
+        }
+      }
+      return inodes;
     }
 
     /** Returns a sync that covers both this one and {@code other}. */

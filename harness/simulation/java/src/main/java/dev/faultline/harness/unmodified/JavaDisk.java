@@ -4,6 +4,7 @@ import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.crash.DataFile;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.programs.ProgramDisk;
 import dev.faultline.harness.simulation.programs.SharedMapping;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,9 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
     /** Whether each write is durable when it returns. */
     final boolean isSynchronous;
+
+    /** Whether a sync through another descriptor has lost data, and the next one must fail too. */
+    boolean hasWritebackError;
 
     // The range of the write in progress.
     long position;
@@ -228,7 +233,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
       return;
     }
     if (file.isSynchronous) {
-      awaitSync(callModel(() -> syncOfRange(file.link, file.position, file.length)), true);
+      awaitSync(callModel(() -> syncOfRange(file.link, file.position, file.length)), file);
     } else {
       countWrite();
     }
@@ -327,7 +332,21 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
 
   /** Drops the changes that an fsync would have made durable, as Linux does if it fails. */
   void failSync(FileDescriptor descriptor) throws IOException {
-    updateModel(() -> model().fail(syncOfFile(link(Jdk.fd(descriptor)))));
+    CrashModel.Sync sync = callModel(() -> syncOfFile(link(Jdk.fd(descriptor))));
+    updateModel(() -> model().fail(sync));
+    recordFailure(sync, dataFile(descriptor));
+  }
+
+  /** Leaves an error for the other descriptors of the files that a failed sync covered. */
+  private void recordFailure(CrashModel.Sync sync, @Nullable OpenFile caller) throws IOException {
+    Set<Long> inodes = sync.inodes();
+    for (OpenFile each : List.copyOf(openFiles.values())) {
+      if (each == caller) {
+        each.hasWritebackError = false;
+      } else if (each.isDataFile && each.descriptor.valid()) {
+        each.hasWritebackError |= inodes.contains(CrashModel.inode(each.link));
+      }
+    }
   }
 
   /** Returns the first file of this disk that is mapped in a range of memory, or null. */
@@ -345,12 +364,12 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   @Override
   public void sync(FileDescriptor descriptor) throws IOException {
     Path link = link(Jdk.fd(descriptor));
-    boolean isDataFile = tracksWrites() && dataFile(descriptor) != null;
-    awaitSync(callModel(() -> syncOfFile(link)), isDataFile);
+    OpenFile file = tracksWrites() ? dataFile(descriptor) : null;
+    awaitSync(callModel(() -> syncOfFile(link)), file);
   }
 
   /** Waits for a random latency, during which the power may fail, and then finishes the sync. */
-  private void awaitSync(CrashModel.Sync sync, boolean canLosePower) throws IOException {
+  private void awaitSync(CrashModel.Sync sync, @Nullable OpenFile file) throws IOException {
     syncs++;
     countSync();
     long stallNanos =
@@ -359,11 +378,11 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
             : 0;
     long endNanos =
         System.nanoTime() + random().nextLong(faultRates().maxSyncNanos()) + 1 + stallNanos;
-    if (canLosePower) {
+    if (file != null) {
       maybeLosePower();
     }
     sleepUntil(endNanos);
-    finish(sync);
+    finish(sync, file);
   }
 
   /** {@inheritDoc} It takes time only under a planned fault. */
@@ -372,16 +391,21 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     List<SharedMapping> mappings =
         tracksWrites() ? mappings(PROC.resolve("maps"), address, length) : List.of();
     if (!mappings.isEmpty()) {
-      finish(callModel(() -> syncOfMappings(mappings)));
+      finish(callModel(() -> syncOfMappings(mappings)), null);
     }
   }
 
-  private void finish(CrashModel.Sync sync) throws IOException {
+  private void finish(CrashModel.Sync sync, @Nullable OpenFile file) throws IOException {
     if (!faults().syncDelay().isZero()) {
       awaitSlowDisk();
     }
     if (!callModel(() -> finishSync(sync))) {
-      throw new SyncFailedException("Input/output error");
+      recordFailure(sync, file);
+      throw new SyncFailedException(Errno.message(Errno.EIO));
+    }
+    if (file != null && file.hasWritebackError) {
+      file.hasWritebackError = false;
+      throw new SyncFailedException(Errno.message(Errno.EIO));
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.linux.fs.LinuxDisk;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
@@ -126,5 +127,33 @@ class DiskIT {
     String expected = new String(real.getInputStream().readAllBytes(), US_ASCII);
 
     assertThat(simulate(program, false, DiskState.HEALTHY)).isEqualTo(expected);
+  }
+
+  /** A test cannot fail the host's disk, so the expected results come from fsync(2). */
+  @Test
+  void eachOpenFileDescriptionGetsAWritebackErrorOnce() throws Exception {
+    List<LinuxDisk> disks = new ArrayList<>();
+    OneProgram program =
+        OneProgram.run(
+            data,
+            node -> {
+              disks.add(node.disk());
+              node.disk().setFaults(new DiskState(Duration.ZERO, false, true, false));
+            },
+            event -> {
+              if (event.toString().contains("sched_yield")) {
+                disks.getFirst().setFaults(DiskState.HEALTHY);
+              }
+            },
+            ConformanceIT.compile(data, "writeback").toString());
+
+    assertThat(program.output().lines())
+        .containsExactly(
+            "fsync(flusher): Input/output error",
+            "fsync(flusher): 0",
+            "fsync(reopened): 0",
+            "fsync(unrelated): 0",
+            "fdatasync(writer): Input/output error",
+            "fsync(copy): 0");
   }
 }

@@ -50,6 +50,7 @@ import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
+import dev.faultline.harness.linux.task.WritebackErrors;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.TimeStructs;
@@ -202,6 +203,7 @@ final class AioCalls implements SyscallHandler {
       case IOCB_CMD_FSYNC, IOCB_CMD_FDSYNC -> {
         beginSync(
             call.process(),
+            fd,
             call.process().node().disk().syncOfFile(FdInfo.procLink(call, fd)),
             request,
             0);
@@ -262,6 +264,7 @@ final class AioCalls implements SyscallHandler {
       if (result >= 0 && (data.isSynchronous() || (flags & (RWF_DSYNC | RWF_SYNC)) != 0)) {
         beginSync(
             call.process(),
+            data.fd(),
             disk.syncOfRange(data.file().link(), data.position(), result),
             request,
             result);
@@ -274,7 +277,7 @@ final class AioCalls implements SyscallHandler {
 
   /** Completes {@code request} with {@code result}, or with EIO, when {@code sync} has finished. */
   private void beginSync(
-      LinuxProcess process, CrashModel.Sync sync, AioContext.Request request, long result) {
+      LinuxProcess process, int fd, CrashModel.Sync sync, AioContext.Request request, long result) {
     LinuxDisk disk = process.node().disk();
     long dueNanos = scheduler.nowNanos() + disk.beginSyncNanos();
     new Runnable() {
@@ -296,7 +299,7 @@ final class AioCalls implements SyscallHandler {
           return;
         }
         try {
-          request.complete(disk.finishSync(sync) ? result : -Errno.EIO);
+          request.complete(WritebackErrors.finishSync(process, fd, sync) ? result : -Errno.EIO);
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }

@@ -29,6 +29,7 @@ import dev.faultline.harness.linux.task.MappingMonitor;
 import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
+import dev.faultline.harness.linux.task.WritebackErrors;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.kernel.Errno;
@@ -173,7 +174,10 @@ final class DiskCalls implements SyscallHandler {
     long dueNanos = pending.dueNanos + disk.faults().syncDelay().toNanos();
     if (dueNanos <= scheduler.nowNanos()) {
       // sync(2) does not report errors.
-      return disk.finishSync(pending.sync) || call.syscall() == SYNC ? pending.result : -Errno.EIO;
+      return WritebackErrors.finishSync(call.process(), syncedFd(call), pending.sync)
+              || call.syscall() == SYNC
+          ? pending.result
+          : -Errno.EIO;
     }
     Runnable wake = call::wake;
     Scheduler.Timer timer = scheduler.at(dueNanos, wake);
@@ -183,6 +187,14 @@ final class DiskCalls implements SyscallHandler {
       disk.removeFaultListener(wake);
     });
     return WAIT;
+  }
+
+  private static int syncedFd(Call call) {
+    return switch (call.syscall()) {
+      case SYNC, SYNCFS, MSYNC -> WritebackErrors.NO_FD;
+      case COPY_FILE_RANGE -> (int) call.argument(2);
+      default -> (int) call.argument(0);
+    };
   }
 
   // Writes.

@@ -5,6 +5,7 @@ import static dev.faultline.harness.linux.abi.Fcntl.O_TRUNC;
 import static dev.faultline.harness.linux.task.SyscallHandler.PASS_THROUGH;
 import static dev.faultline.harness.linux.task.SyscallHandler.WAIT;
 
+import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.LinuxDisk;
@@ -111,7 +112,9 @@ final class CallSiteMonitor {
     LinuxDisk disk = disk(thread);
     disk.noteError();
     if (trigger.failpoint().timing() == Timing.DURING && thread.syscall() != SystemCall.MSYNC) {
-      disk.model().fail(disk.syncOfFile(FdInfo.procLink(thread, thread.argument(0))));
+      CrashModel.Sync sync = disk.syncOfFile(FdInfo.procLink(thread, thread.argument(0)));
+      disk.model().fail(sync);
+      WritebackErrors.recordFailure(thread.process(), (int) thread.argument(0), sync);
     }
     return trigger.failsWithFullDisk() ? -Errno.ENOSPC : -Errno.EIO;
   }
