@@ -1,4 +1,4 @@
-// Calls that the simulator does not provide. Each must fail and be named in the log.
+// Calls that the simulator does not provide. The log must name each once, unless it is harmless.
 #include "show.h"
 #include <linux/futex.h>
 #include <linux/rtnetlink.h>
@@ -15,5 +15,8 @@ int main(void) {
     show_result("isatty", ioctl(tcp, TCGETS, parameters));
     show_result("ioctl", ioctl(tcp, SIOCGARP, parameters));
     write(socket(AF_NETLINK, SOCK_RAW, 0), &(struct nlmsghdr) {sizeof(struct nlmsghdr), RTM_GETNEIGH}, sizeof(struct nlmsghdr));
+    setsockopt(tcp, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
+    setsockopt(tcp, IPPROTO_TCP, TCP_USER_TIMEOUT, &word, sizeof word);
+    for (int i = 0; i < 2; i++) setsockopt(tcp, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof one);
     return 0;
 }

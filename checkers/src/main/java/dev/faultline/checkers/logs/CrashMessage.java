@@ -289,7 +289,10 @@ public final class CrashMessage {
   private static List<String> tail(Path log) {
     try (InputStream in = Files.newInputStream(log)) {
       in.skipNBytes(Math.max(0, Files.size(log) - TAIL_BYTES));
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !(line.startsWith("[simulation: ") && line.endsWith(" has no effect]")))
+          .toList();
     } catch (IOException unused) {
       return List.of();
     }

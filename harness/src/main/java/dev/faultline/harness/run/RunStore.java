@@ -4,9 +4,9 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.replay.HostInputs;
-import dev.faultline.harness.run.report.DeterminismWarning;
 import dev.faultline.harness.run.report.RunMetadata;
 import dev.faultline.harness.run.report.RunReport;
+import dev.faultline.harness.run.report.SimulationWarnings;
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.results.ExitCode;
@@ -72,9 +72,10 @@ final class RunStore {
             ? ExitCode.INTERRUPTED
             : ExitCode.of(verdict);
     RunReport report =
-        DeterminismWarning.add(
+        SimulationWarnings.add(
             new RunReport(metadata, directory, run.history(), run.results(), verdict, code),
-            run.cluster().nondeterminism());
+            run.cluster().nondeterminism(),
+            run.cluster().ignoredFeatures());
     try {
       ProgramChecksums.of(request).write(directory);
       if (request.simulator().isPresent()) {

@@ -36,6 +36,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -80,6 +81,7 @@ public record ClusterPhase(
    * @param health the harness's own scheduling delays and GC pauses while the clients ran
    * @param nondeterminism the reasons why the seed may not reproduce a simulated run
    * @param hostFiles the files of the host that simulated programs used
+   * @param ignoredFeatures what a simulator accepted without implementing it
    */
   public record Result(
       List<String> clientDefects,
@@ -87,7 +89,8 @@ public record ClusterPhase(
       Optional<String> systemVersion,
       HarnessHealth health,
       List<String> nondeterminism,
-      List<Path> hostFiles) {
+      List<Path> hostFiles,
+      List<String> ignoredFeatures) {
 
     private Result with(Events events) {
       return new Result(
@@ -96,7 +99,8 @@ public record ClusterPhase(
           systemVersion,
           health,
           List.copyOf(events.nondeterminism),
-          List.copyOf(events.hostFiles));
+          List.copyOf(events.hostFiles),
+          List.copyOf(events.ignoredFeatures));
     }
   }
 
@@ -249,6 +253,7 @@ public record ClusterPhase(
                 version,
                 environment.health(),
                 List.of(),
+                List.of(),
                 List.of()));
   }
 
@@ -290,6 +295,12 @@ public record ClusterPhase(
 
     private final Set<String> nondeterminism = new LinkedHashSet<>();
     private final Set<Path> hostFiles = new LinkedHashSet<>();
+    private final Set<String> ignoredFeatures = new TreeSet<>();
+
+    @Override
+    public void featureIgnored(String feature) {
+      ignoredFeatures.add(feature);
+    }
 
     @Override
     public void mayNotReproduce(String reason) {

@@ -257,6 +257,11 @@ public record ClusterStart(
     }
 
     @Override
+    public void featureIgnored(String feature) {
+      delegate.featureIgnored(feature);
+    }
+
+    @Override
     public synchronized void lost(String reason) {
       if (isForwarding) {
         delegate.lost(reason);

@@ -71,7 +71,7 @@ public final class Reanalysis {
               .check(new Recording(history, directory.logs()));
     }
     Verdict verdict = CheckerSuite.verdict(results, history);
-    return DeterminismWarning.restore(
+    return SimulationWarnings.restore(
         new RunReport(
             facts(directory, scenario),
             directory,

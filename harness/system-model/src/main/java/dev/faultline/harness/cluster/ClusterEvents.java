@@ -32,6 +32,13 @@ public interface ClusterEvents {
   default void usedHostFile(Path file) {}
 
   /**
+   * Reports that a simulator accepted a call or an option without implementing it.
+   *
+   * @param feature its name, such as {@code SO_KEEPALIVE}
+   */
+  default void featureIgnored(String feature) {}
+
+  /**
    * Reports that the cluster's infrastructure, such as the container engine, has failed. Later
    * observations say nothing about the system under test.
    *

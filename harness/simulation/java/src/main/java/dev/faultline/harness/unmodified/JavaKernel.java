@@ -20,6 +20,7 @@ import static dev.faultline.harness.simulation.kernel.Socket.TCP_QUICKACK;
 import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.EventFd;
+import dev.faultline.harness.simulation.kernel.IgnoredSocketOptions;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.kernel.NetworkSocket;
 import dev.faultline.harness.simulation.kernel.PipeEnd;
@@ -254,6 +255,10 @@ final class JavaKernel implements Kernel {
       FileDescriptor file, boolean converts, int level, int name, int value, boolean ipv6)
       throws IOException {
     socket(file).setOption(level, name, value);
+    String ignored = value == 0 ? null : IgnoredSocketOptions.describe(level, name);
+    if (ignored != null) {
+      currentProcess().reportIgnored(ignored);
+    }
   }
 
   @Override

@@ -108,6 +108,7 @@ final class JavaMachine implements NodeMachine {
       files.closeAllOf(last);
       threadScheduler.discardThreads(last);
       disk.forgetDescriptors();
+      last.ignoredFeatures().forEach(context.events()::featureIgnored);
       unsupportedFeature = last.unsupportedFeature();
       process = null;
       disk.onProgramExit();

@@ -81,6 +81,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
   private final ProcessThreads threads = new ProcessThreads();
   private final ExitHooks exitHooks = new ExitHooks();
   private final Set<String> reportedDifferences = new LinkedHashSet<>();
+  private final Set<String> ignoredFeatures = new LinkedHashSet<>();
 
   /** The channels through which this process has locked files. */
   private final Set<FileChannel> lockedChannels = new LinkedHashSet<>();
@@ -474,6 +475,17 @@ final class JavaProcess implements Hooks.SimulatedProcess, DescriptorOwner {
     if (reportedDifferences.add(difference)) {
       output.println("[simulation: " + difference + "]");
     }
+  }
+
+  /** Logs, once per feature, that the simulator has accepted a request without implementing it. */
+  void reportIgnored(String feature) {
+    if (ignoredFeatures.add(feature)) {
+      logDifference(feature + " has no effect");
+    }
+  }
+
+  List<String> ignoredFeatures() {
+    return List.copyOf(ignoredFeatures);
   }
 
   /** Records and logs that the process requested something that the simulator does not provide. */

@@ -176,6 +176,7 @@ final class LinuxMachine implements NodeMachine {
       missed = last.refusals().possibleExitCause();
       last.nondeterminism()
           .forEach(reason -> context.events().mayNotReproduce(setup.node() + ": " + reason));
+      last.ignoredFeatures().forEach(context.events()::featureIgnored);
       knownProbes.addAll(last.refusals().survivedProbes());
     }
   }

@@ -57,6 +57,7 @@ class ConformanceIT {
         "pipes",
         "fifos",
         "closing",
+        "ancillary",
         "fdlinks",
         "deep",
         "descriptors",
@@ -125,7 +126,9 @@ class ConformanceIT {
           OneProgram.run(
               Files.createDirectory(folder.resolve("seed" + seed)), seed, program.toString());
 
-      assertThat(simulated.output()).as("seed %d", seed).isEqualTo(Files.readString(expected));
+      assertThat(simulated.output().replaceAll("\\[simulation: .* has no effect]\n", ""))
+          .as("seed %d", seed)
+          .isEqualTo(Files.readString(expected));
       assertThat(simulated.status()).as("seed %d", seed).isEqualTo(real.exitValue() << 8);
     }
   }
@@ -253,6 +256,7 @@ class ConformanceIT {
             [simulation: the simulator does not provide ioctl request 0x8954]
             ioctl: Inappropriate ioctl for device
             [simulation: the simulator does not provide netlink requests of type 30]
+            [simulation: SO_KEEPALIVE has no effect]
             """);
   }
 

@@ -45,12 +45,17 @@ public final class Socket {
   public static final int SO_REUSEADDR = 2;
   public static final int SO_TYPE = 3;
   public static final int SO_ERROR = 4;
+  public static final int SO_BROADCAST = 6;
   public static final int SO_SNDBUF = 7;
   public static final int SO_RCVBUF = 8;
+  public static final int SO_KEEPALIVE = 9;
   public static final int SO_OOBINLINE = 10;
+  public static final int SO_PRIORITY = 12;
   public static final int SO_LINGER = 13;
   public static final int SO_REUSEPORT = 15;
+  public static final int SO_PASSCRED = 16;
   public static final int SO_PEERCRED = 17;
+  public static final int SO_RCVLOWAT = 18;
   public static final int SO_RCVTIMEO = 20;
   public static final int SO_SNDTIMEO = 21;
   public static final int SO_ACCEPTCONN = 30;
@@ -60,27 +65,44 @@ public final class Socket {
   public static final int SO_ZEROCOPY = 60;
 
   // IP and IPv6 options.
+  public static final int IP_TOS = 1;
+  public static final int IP_TTL = 2;
+  public static final int IP_PKTINFO = 8;
   public static final int IP_MTU_DISCOVER = 10;
+  public static final int IP_RECVTTL = 12;
+  public static final int IP_RECVTOS = 13;
   public static final int IP_MULTICAST_IF = 32;
   public static final int IP_MULTICAST_TTL = 33;
   public static final int IP_MULTICAST_LOOP = 34;
   public static final int IP_ADD_MEMBERSHIP = 35;
   public static final int IP_DROP_MEMBERSHIP = 36;
+  public static final int IPV6_UNICAST_HOPS = 16;
   public static final int IPV6_MULTICAST_IF = 17;
   public static final int IPV6_MULTICAST_HOPS = 18;
   public static final int IPV6_MULTICAST_LOOP = 19;
   public static final int IPV6_ADD_MEMBERSHIP = 20;
   public static final int IPV6_DROP_MEMBERSHIP = 21;
   public static final int IPV6_V6ONLY = 26;
+  public static final int IPV6_RECVPKTINFO = 49;
+  public static final int IPV6_PKTINFO = 50;
+  public static final int IPV6_RECVHOPLIMIT = 51;
+  public static final int IPV6_HOPLIMIT = 52;
+  public static final int IPV6_RECVTCLASS = 66;
+  public static final int IPV6_TCLASS = 67;
 
   // TCP options.
+  public static final int TCP_NODELAY = 1;
+  public static final int TCP_CORK = 3;
   public static final int TCP_KEEPIDLE = 4;
   public static final int TCP_KEEPINTVL = 5;
   public static final int TCP_KEEPCNT = 6;
+  public static final int TCP_DEFER_ACCEPT = 9;
   public static final int TCP_INFO = 11;
   public static final int TCP_QUICKACK = 12;
   public static final int TCP_CONGESTION = 13;
+  public static final int TCP_USER_TIMEOUT = 18;
   public static final int TCP_REPAIR = 19;
+  public static final int TCP_FASTOPEN = 23;
   public static final int TCP_FASTOPEN_CONNECT = 30;
   public static final int TCP_ULP = 31;
 

@@ -4,7 +4,12 @@ import static dev.faultline.harness.simulation.kernel.Poll.POLLERR;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
 import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_IP;
+import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_IPV6;
+import static dev.faultline.harness.simulation.kernel.Socket.IPV6_TCLASS;
+import static dev.faultline.harness.simulation.kernel.Socket.IPV6_UNICAST_HOPS;
 import static dev.faultline.harness.simulation.kernel.Socket.IP_MULTICAST_LOOP;
+import static dev.faultline.harness.simulation.kernel.Socket.IP_TOS;
+import static dev.faultline.harness.simulation.kernel.Socket.IP_TTL;
 import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
 import static dev.faultline.harness.simulation.kernel.Socket.SO_RCVBUF;
 import static dev.faultline.harness.simulation.kernel.Socket.SO_SNDBUF;
@@ -31,9 +36,14 @@ public final class UdpSocket extends NetworkSocket {
   /** The default value of SO_SNDBUF and SO_RCVBUF. */
   private static final int BUFFER_BYTES = 106_496;
 
-  /** A datagram's source address and payload. */
+  private static final int DEFAULT_HOP_LIMIT = 64;
+
+  /** The fields of an IP header that a sender chooses. IPv4 calls them TTL and TOS. */
+  public record IpFields(int hopLimit, int trafficClass) {}
+
+  /** A datagram's addresses, header fields and payload. */
   @SuppressWarnings("ArrayRecordComponent") // It is never compared.
-  public record Datagram(InetSocketAddress from, byte[] data) {}
+  public record Datagram(InetSocketAddress from, InetAddress to, IpFields fields, byte[] data) {}
 
   /**
    * A multicast group membership. If {@code source} is not null, only datagrams from that source
@@ -133,6 +143,15 @@ public final class UdpSocket extends NetworkSocket {
 
   // Sending.
 
+  /** Returns the header fields that this socket's options select. */
+  public IpFields ipFields() {
+    int hopLimit =
+        isIpv6() ? getOption(IPPROTO_IPV6, IPV6_UNICAST_HOPS) : getOption(IPPROTO_IP, IP_TTL);
+    int trafficClass =
+        isIpv6() ? getOption(IPPROTO_IPV6, IPV6_TCLASS) : getOption(IPPROTO_IP, IP_TOS);
+    return new IpFields(hopLimit > 0 ? hopLimit : DEFAULT_HOP_LIMIT, Math.max(0, trafficClass));
+  }
+
   /**
    * Sends the remaining bytes of {@code data} as one datagram. See sendto(2).
    *
@@ -140,6 +159,11 @@ public final class UdpSocket extends NetworkSocket {
    * @return the number of bytes sent, or a negative errno
    */
   public int send(ByteBuffer data, @Nullable InetSocketAddress to) {
+    return send(data, to, ipFields());
+  }
+
+  /** Like the other method, with header fields that override the socket's options. */
+  public int send(ByteBuffer data, @Nullable InetSocketAddress to, IpFields fields) {
     if (isUnreachable) {
       return -takeError();
     }
@@ -160,7 +184,11 @@ public final class UdpSocket extends NetworkSocket {
     }
     InetAddress from = sourceOfDatagram(target);
     Datagram sent =
-        new Datagram(new InetSocketAddress(from, local().getPort()), ByteQueue.take(data, length));
+        new Datagram(
+            new InetSocketAddress(from, local().getPort()),
+            host.isAnyLocalAddress() ? loopbackOfSameFamily(host) : host,
+            fields,
+            ByteQueue.take(data, length));
     if (host.isMulticastAddress()) {
       for (UdpSocket member : network.udpPorts().boundTo(host, target.getPort())) {
         boolean isSameOwner = member.owner().equals(owner());

@@ -6,10 +6,14 @@ package dev.faultline.harness.linux.abi;
 public final class Resource {
 
   // Resources.
+  public static final int RLIMIT_CPU = 0;
+  public static final int RLIMIT_FSIZE = 1;
+  public static final int RLIMIT_DATA = 2;
   public static final int RLIMIT_STACK = 3;
   public static final int RLIMIT_CORE = 4;
   public static final int RLIMIT_NPROC = 6;
   public static final int RLIMIT_NOFILE = 7;
+  public static final int RLIMIT_AS = 9;
   public static final int RLIMIT_NICE = 13;
   public static final int RLIMIT_RTPRIO = 14;
   public static final int RLIM_NLIMITS = 16;

@@ -3,6 +3,8 @@ package dev.faultline.harness.linux.net;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_UNIX;
 import static dev.faultline.harness.simulation.kernel.Socket.MSG_CMSG_CLOEXEC;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_CTRUNC;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_FLAGS;
 import static dev.faultline.harness.simulation.kernel.Socket.SCM_RIGHTS;
 import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_CMSGHDR;
 import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_MSGHDR;
@@ -77,7 +79,11 @@ public final class InFlightFile extends OpenFile {
     send(Structs.read(call, base, IOVEC_OFFSET));
     long received = call.inject(RECVMSG, socket, base, isCloseOnExec ? MSG_CMSG_CLOEXEC : 0);
     call.inject(CLOSE, socket);
-    return received < 0 ? received : Structs.readInt(call, base + FD_OFFSET);
+    if (received < 0) {
+      return received;
+    }
+    boolean isDropped = (Structs.readInt(call, base + MSG_FLAGS) & MSG_CTRUNC) != 0;
+    return isDropped ? -Errno.EMFILE : Structs.readInt(call, base + FD_OFFSET);
   }
 
   /**

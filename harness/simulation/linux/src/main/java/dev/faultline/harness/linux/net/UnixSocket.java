@@ -12,7 +12,9 @@ import dev.faultline.harness.simulation.kernel.DescriptorOwner;
 import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +67,7 @@ public final class UnixSocket extends Descriptor {
   private final Kind kind;
   private final Queue<Message> received = new ArrayDeque<>();
   private final Queue<UnixSocket> pending = new ArrayDeque<>();
+  private final Map<Integer, Integer> options = new LinkedHashMap<>();
   private byte[] name = {};
   private @Nullable UnixSocket peer;
   private Ucred ownCredentials = Ucred.UNKNOWN;
@@ -106,6 +109,20 @@ public final class UnixSocket extends Descriptor {
 
   public Ucred peerCredentials() {
     return peerCredentials;
+  }
+
+  /** Returns an option of level SOL_SOCKET, which is 0 until it is set. */
+  public int getOption(int option) {
+    return options.getOrDefault(option, 0);
+  }
+
+  public void setOption(int option, int value) {
+    options.put(option, value);
+  }
+
+  /** Returns whether the next message passes files. */
+  public boolean hasQueuedFiles() {
+    return !received.isEmpty() && !received.element().files.isEmpty();
   }
 
   public boolean isListening() {

@@ -88,7 +88,10 @@ final class FdCalls implements SyscallHandler {
       case LSEEK -> isSeekable(file.descriptor()) ? 0 : -Errno.ESPIPE;
       case PREAD64, PWRITE64, PREADV, PWRITEV, PREADV2, PWRITEV2 -> -Errno.ESPIPE;
       case FSYNC, FDATASYNC, FTRUNCATE, SYNC_FILE_RANGE -> -Errno.EINVAL;
-      case FLOCK -> 0;
+      case FLOCK -> {
+        call.process().node().reportIgnored("flock on a pipe or a socket");
+        yield 0;
+      }
 
       default -> -Errno.EINVAL;
     };

@@ -4,14 +4,17 @@ import static dev.faultline.harness.linux.abi.Uio.UIO_MAXIOV;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 import static dev.faultline.harness.simulation.kernel.Socket.MSG_DONTWAIT;
 import static dev.faultline.harness.simulation.kernel.Socket.MSG_ERRQUEUE;
+import static dev.faultline.harness.simulation.kernel.Socket.MSG_OOB;
 import static dev.faultline.harness.simulation.kernel.Socket.MSG_PEEK;
 import static dev.faultline.harness.simulation.kernel.Socket.MSG_TRUNC;
 import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_MMSGHDR;
 import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_MSGHDR;
 
+import dev.faultline.harness.linux.net.ControlMessage;
 import dev.faultline.harness.linux.net.MessageHeader;
 import dev.faultline.harness.linux.net.NetlinkSocket;
 import dev.faultline.harness.linux.net.SocketAddresses;
+import dev.faultline.harness.linux.net.UdpControlMessages;
 import dev.faultline.harness.linux.net.UnixSocket;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.OpenDescriptor;
@@ -22,6 +25,7 @@ import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.UdpSocket;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /** Handles the send(2) and recv(2) families of calls on all kinds of sockets. */
 final class MessageCalls implements SyscallHandler {
@@ -81,8 +85,15 @@ final class MessageCalls implements SyscallHandler {
 
   private long send(Call call, OpenDescriptor file, MessageHeader header, int flags)
       throws BadAddressException {
+    List<ControlMessage> control = ControlMessage.readAll(call, header);
+    if (control == null) {
+      return -Errno.EINVAL;
+    }
+    if ((flags & MSG_OOB) != 0) {
+      call.process().node().reportIgnored("MSG_OOB");
+    }
     if (file.descriptor() instanceof UnixSocket socket) {
-      return unixMessages.send(call, file, socket, header, flags);
+      return unixMessages.send(call, file, socket, header, control, flags);
     }
     if (!(file.descriptor() instanceof UdpSocket udpSocket)) {
       return transfers.write(call, file, header.data(), flags);
@@ -95,10 +106,14 @@ final class MessageCalls implements SyscallHandler {
         return -Errno.EINVAL;
       }
     }
+    UdpSocket.IpFields fields = UdpControlMessages.apply(call, control, udpSocket.ipFields());
+    if (fields == null) {
+      return -Errno.EINVAL;
+    }
     long size = header.data().size();
     return size > 1 << 16
         ? -Errno.EMSGSIZE
-        : udpSocket.send(ByteBuffer.wrap(header.data().gather(call, 0, (int) size)), to);
+        : udpSocket.send(ByteBuffer.wrap(header.data().gather(call, 0, (int) size)), to, fields);
   }
 
   // Receiving.
@@ -133,6 +148,9 @@ final class MessageCalls implements SyscallHandler {
     if (next == null) {
       return await(call, file, flags);
     }
+    for (ControlMessage each : UdpControlMessages.of(udpSocket, next)) {
+      each.deliver(call, header, received);
+    }
     byte[] sender = SocketAddresses.of(next.from(), udpSocket.isIpv6());
     return copyOut(call, header, flags, next.data(), sender, received);
   }
@@ -158,7 +176,7 @@ final class MessageCalls implements SyscallHandler {
     int count = (int) Math.min(data.length, header.data().size());
     header.data().scatter(call, 0, data, count);
     received.sender = sender;
-    received.flags = count < data.length ? MSG_TRUNC : 0;
+    received.flags |= count < data.length ? MSG_TRUNC : 0;
     return (flags & MSG_TRUNC) != 0 ? data.length : count;
   }
 

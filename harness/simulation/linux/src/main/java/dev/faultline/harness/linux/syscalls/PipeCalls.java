@@ -36,6 +36,9 @@ final class PipeCalls implements SyscallHandler {
     if ((flags & ~(O_DIRECT | OpenDescriptor.CREATION_FLAGS)) != 0) {
       return -Errno.EINVAL;
     }
+    if ((flags & O_DIRECT) != 0) {
+      call.process().node().reportIgnored("O_DIRECT on a pipe");
+    }
     PipeEnd source = PipeEnd.create(call.process().node());
     return OpenDescriptor.openPair(call, source, source.writeEnd(), flags, call.argument(0));
   }

@@ -13,6 +13,7 @@ import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
 import static dev.faultline.harness.simulation.kernel.Socket.SO_RCVTIMEO;
 import static dev.faultline.harness.simulation.kernel.Socket.SO_SNDTIMEO;
 
+import dev.faultline.harness.linux.net.UnixSocket;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.LinuxThread;
 import dev.faultline.harness.linux.task.OpenDescriptor;
@@ -44,11 +45,14 @@ final class ReadWriteCalls {
     return file.isNonBlocking() || (flags & MSG_DONTWAIT) != 0;
   }
 
-  /** Returns a TCP or UDP socket's SO_SNDTIMEO or SO_RCVTIMEO, or 0 for no timeout. */
+  /** Returns a socket's SO_SNDTIMEO or SO_RCVTIMEO, or 0 for no timeout. */
   static long timeoutNanos(OpenDescriptor file, boolean isSend) {
-    return file.descriptor() instanceof NetworkSocket socket
-        ? 1_000L * socket.getOption(SOL_SOCKET, isSend ? SO_SNDTIMEO : SO_RCVTIMEO)
-        : 0;
+    int option = isSend ? SO_SNDTIMEO : SO_RCVTIMEO;
+    return switch (file.descriptor()) {
+      case NetworkSocket socket -> 1_000L * socket.getOption(SOL_SOCKET, option);
+      case UnixSocket socket -> 1_000L * socket.getOption(option);
+      default -> 0;
+    };
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux.syscalls;
 
+import static dev.faultline.harness.linux.abi.Time.SIZEOF_TIMEVAL;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_INET;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_INET6;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_UNIX;
@@ -47,6 +48,7 @@ import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.TimeStructs;
 import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.IgnoredSocketOptions;
 import dev.faultline.harness.simulation.kernel.NetworkSocket;
 import dev.faultline.harness.simulation.kernel.StreamSocket;
 import dev.faultline.harness.simulation.kernel.UdpSocket;
@@ -57,8 +59,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/** Handles getsockopt(2) and setsockopt(2). Most options are accepted but have no effect. */
+/** Handles getsockopt(2) and setsockopt(2). See also {@link IgnoredSocketOptions}. */
 final class SocketOptions implements SyscallHandler {
+
+  private static final int MAX_VALUE_BYTES = 256;
 
   @Override
   public long handle(Call call) throws BadAddressException {
@@ -70,7 +74,7 @@ final class SocketOptions implements SyscallHandler {
     int name = (int) call.argument(2);
     if (file.descriptor() instanceof UnixSocket socket) {
       return call.syscall() == SystemCall.SETSOCKOPT
-          ? 0
+          ? setUnixOption(call, socket, level, name)
           : writeOption(call, getsockopt(socket, level, name));
     }
     if (file.descriptor() instanceof NetlinkSocket) {
@@ -86,11 +90,42 @@ final class SocketOptions implements SyscallHandler {
       }
       return length < 0
           ? -Errno.EINVAL
-          : setsockopt(socket, level, name, call.read(call.argument(3), Math.min(length, 256)));
+          : setsockopt(socket, level, name, readValue(call, level, name));
     }
     return level == IPPROTO_UDP
         ? refuse(call, level, name)
         : writeOption(call, getsockopt(socket, level, name));
+  }
+
+  /** Returns the value that a program sets, and reports if that enables an ignored option. */
+  private static byte[] readValue(Call call, int level, int name) throws BadAddressException {
+    byte[] value =
+        call.read(call.argument(3), Math.clamp((int) call.argument(4), 0, MAX_VALUE_BYTES));
+    String ignored = IgnoredSocketOptions.describe(level, name);
+    if (ignored != null && !Arrays.equals(value, new byte[value.length])) {
+      call.process().node().reportIgnored(ignored);
+    }
+    return value;
+  }
+
+  private static long setUnixOption(Call call, UnixSocket socket, int level, int name)
+      throws BadAddressException {
+    if (level != SOL_SOCKET) {
+      return -Errno.EOPNOTSUPP;
+    }
+    ByteBuffer value = Structs.of(readValue(call, level, name));
+    boolean isTimeout = name == SO_RCVTIMEO || name == SO_SNDTIMEO;
+    if (value.capacity() < (isTimeout ? SIZEOF_TIMEVAL : Integer.BYTES)) {
+      return -Errno.EINVAL;
+    }
+    socket.setOption(name, isTimeout ? toMicros(value) : value.getInt());
+    return 0;
+  }
+
+  private static int toMicros(ByteBuffer timeval) {
+    return (int)
+        Math.min(
+            TimeUnit.SECONDS.toMicros(timeval.getLong()) + timeval.getLong(), Integer.MAX_VALUE);
   }
 
   private static long refuse(Call call, int level, int name) {
@@ -147,7 +182,9 @@ final class SocketOptions implements SyscallHandler {
               .putInt(socket.peerCredentials().gid())
               .array();
       case SO_SNDBUF, SO_RCVBUF -> intValue(UnixSocket.BUFFER_BYTES);
-      default -> intValue(0);
+      case SO_RCVTIMEO, SO_SNDTIMEO ->
+          TimeStructs.timeval(TimeUnit.MICROSECONDS.toNanos(socket.getOption(name)));
+      default -> intValue(socket.getOption(name));
     };
   }
 
@@ -221,8 +258,7 @@ final class SocketOptions implements SyscallHandler {
           if (data.length < 2 * Long.BYTES) {
             return -Errno.EINVAL;
           }
-          long micros = TimeUnit.SECONDS.toMicros(value.getLong()) + value.getLong();
-          socket.setOption(level, name, (int) Math.min(micros, Integer.MAX_VALUE));
+          socket.setOption(level, name, toMicros(value));
           return 0;
         }
         default -> {}

@@ -5,12 +5,12 @@ import static dev.faultline.harness.simulation.kernel.Socket.MSG_CMSG_CLOEXEC;
 import static dev.faultline.harness.simulation.kernel.Socket.MSG_CTRUNC;
 import static dev.faultline.harness.simulation.kernel.Socket.MSG_PEEK;
 import static dev.faultline.harness.simulation.kernel.Socket.MSG_TRUNC;
-import static dev.faultline.harness.simulation.kernel.Socket.MSG_WAITALL;
 import static dev.faultline.harness.simulation.kernel.Socket.SCM_RIGHTS;
 import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_CMSGHDR;
 import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
 
 import dev.faultline.harness.linux.fs.OpenFile;
+import dev.faultline.harness.linux.net.ControlMessage;
 import dev.faultline.harness.linux.net.InFlightFile;
 import dev.faultline.harness.linux.net.MessageHeader;
 import dev.faultline.harness.linux.net.SocketAddresses;
@@ -40,9 +40,15 @@ final class UnixMessages {
     this.names = names;
   }
 
-  long send(Call call, OpenDescriptor file, UnixSocket socket, MessageHeader header, int flags)
+  long send(
+      Call call,
+      OpenDescriptor file,
+      UnixSocket socket,
+      MessageHeader header,
+      List<ControlMessage> control,
+      int flags)
       throws BadAddressException {
-    List<OpenFile> files = retainPassedFiles(call, header);
+    List<OpenFile> files = retainPassedFiles(call, control);
     if (files == null) {
       return -Errno.EBADF;
     }
@@ -75,28 +81,31 @@ final class UnixMessages {
     byte[] data = header.data().gather(call, 0, MAX_MESSAGE_BYTES);
     int result = socket.send(ByteBuffer.wrap(data), files, to);
     if (result == -Errno.EAGAIN && to != null && !ReadWriteCalls.isNonBlocking(file, flags)) {
-      return file.awaitWritable(call, to);
+      return call.isTimedOut()
+          ? result
+          : file.awaitWritable(call, to, ReadWriteCalls.timeoutNanos(file, /* isSend= */ true));
     }
     return result < 0 ? ReadWriteCalls.raiseIfBrokenPipe(call, result, flags) : result;
   }
 
   /**
-   * Retains and returns the files in the first control message. Returns null if a descriptor is
+   * Retains and returns the files that control messages pass. Returns null if a descriptor is
    * invalid.
    */
-  private static @Nullable List<OpenFile> retainPassedFiles(Call call, MessageHeader header)
-      throws BadAddressException {
+  private static @Nullable List<OpenFile> retainPassedFiles(
+      Call call, List<ControlMessage> control) {
+    List<Integer> fds = new ArrayList<>();
+    for (ControlMessage each : control) {
+      if (each.is(SOL_SOCKET, SCM_RIGHTS)) {
+        while (each.data().remaining() >= Integer.BYTES) {
+          fds.add(each.data().getInt());
+        }
+      } else {
+        each.reportIgnored(call);
+      }
+    }
     List<OpenFile> files = new ArrayList<>();
-    if (header.control() == 0 || header.controlLength() < SIZEOF_CMSGHDR) {
-      return files;
-    }
-    ByteBuffer control = Structs.read(call, header.control(), (int) header.controlLength());
-    int length = (int) Math.min(control.getLong(), control.capacity());
-    if (control.getInt() != SOL_SOCKET || control.getInt() != SCM_RIGHTS) {
-      return files;
-    }
-    while (control.position() + Integer.BYTES <= length) {
-      int fd = control.getInt();
+    for (int fd : fds) {
       OpenFile emulated = call.process().fds().get(fd);
       OpenFile file = emulated == null ? InFlightFile.of(call.process(), fd) : emulated;
       if (file == null) {
@@ -117,8 +126,9 @@ final class UnixMessages {
       int flags,
       MessageHeader.Received received)
       throws BadAddressException {
-    boolean waitsForAll = (flags & MSG_WAITALL) != 0;
-    if (socket.kind() == UnixSocket.Kind.STREAM && (header.control() == 0 || waitsForAll)) {
+
+    if (socket.kind() == UnixSocket.Kind.STREAM
+        && (!socket.hasQueuedFiles() || OpenDescriptor.transferred(call) > 0)) {
       return transfers.read(call, file, header.data(), flags);
     }
     boolean peek = (flags & MSG_PEEK) != 0;
@@ -128,7 +138,7 @@ final class UnixMessages {
     if (count == -Errno.EAGAIN
         && !call.isTimedOut()
         && !ReadWriteCalls.isNonBlocking(file, flags)) {
-      return file.await(call, POLLIN, 0);
+      return file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* isSend= */ false));
     }
     if (count < 0) {
       return count;
@@ -153,21 +163,26 @@ final class UnixMessages {
       List<OpenFile> files,
       MessageHeader.Received received)
       throws BadAddressException {
-    long length = SIZEOF_CMSGHDR + (long) Integer.BYTES * files.size();
-    if (header.control() == 0 || header.controlLength() < length) {
-      received.flags |= MSG_CTRUNC;
-    } else {
-      ByteBuffer control =
-          Structs.allocate((int) length).putLong(length).putInt(SOL_SOCKET).putInt(SCM_RIGHTS);
-      for (OpenFile each : files) {
-        boolean isCloseOnExec = (flags & MSG_CMSG_CLOEXEC) != 0;
-        control.putInt(
-            each instanceof InFlightFile sent
-                ? (int) sent.install(call, isCloseOnExec)
-                : FdAllocator.install(call, each, isCloseOnExec));
+    long room =
+        header.control() == 0 ? 0 : (header.controlLength() - SIZEOF_CMSGHDR) / Integer.BYTES;
+    boolean isCloseOnExec = (flags & MSG_CMSG_CLOEXEC) != 0;
+    ByteBuffer fds = Structs.allocate(Integer.BYTES * files.size());
+    for (OpenFile each : files.subList(0, Math.clamp(room, 0, files.size()))) {
+      int fd =
+          each instanceof InFlightFile sent
+              ? (int) sent.install(call, isCloseOnExec)
+              : FdAllocator.install(call, each, isCloseOnExec);
+      if (fd < 0) {
+        break;
       }
-      Structs.write(call, header.control(), control);
-      received.controlLength = Math.ceilDiv(length, Long.BYTES) * Long.BYTES;
+      fds.putInt(fd);
+    }
+    if (fds.hasRemaining()) {
+      received.flags |= MSG_CTRUNC;
+    }
+    if (fds.position() > 0) {
+      new ControlMessage(SOL_SOCKET, SCM_RIGHTS, fds.slice(0, fds.position()))
+          .deliver(call, header, received);
     }
     files.forEach(OpenFile::release);
   }

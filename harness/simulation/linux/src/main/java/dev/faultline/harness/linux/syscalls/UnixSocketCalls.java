@@ -133,7 +133,9 @@ final class UnixSocketCalls implements SyscallHandler {
     if (result != -Errno.EAGAIN || file.isNonBlocking()) {
       return result;
     }
-    return file.awaitWritable(call, to);
+    return call.isTimedOut()
+        ? result
+        : file.awaitWritable(call, to, ReadWriteCalls.timeoutNanos(file, /* isSend= */ true));
   }
 
   /** Implements accept(2) and accept4(2). */
@@ -149,7 +151,7 @@ final class UnixSocketCalls implements SyscallHandler {
     if (next == null) {
       return file.isNonBlocking() || call.isTimedOut()
           ? -Errno.EAGAIN
-          : file.await(call, POLLIN, 0);
+          : file.await(call, POLLIN, ReadWriteCalls.timeoutNanos(file, /* isSend= */ false));
     }
     UnixSocket peer = next.peer();
     writeName(call, peer == null ? new byte[0] : peer.name());

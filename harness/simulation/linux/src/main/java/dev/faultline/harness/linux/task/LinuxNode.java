@@ -34,6 +34,7 @@ public final class LinuxNode implements DescriptorOwner {
   private final RandomGenerator random;
   private final RandomGenerator hardwareRandom;
   private final Set<String> nondeterminism = new LinkedHashSet<>();
+  private final Set<String> ignoredFeatures = new LinkedHashSet<>();
   private final LinuxDisk disk;
   private final FileSystemView view;
   private final WriteMonitor writeMonitor;
@@ -247,6 +248,17 @@ public final class LinuxNode implements DescriptorOwner {
     if (refusals.add(feature)) {
       appendToLog("the simulator does not provide " + feature);
     }
+  }
+
+  /** Logs, once per feature, that the simulator has accepted a request without implementing it. */
+  public void reportIgnored(String feature) {
+    if (ignoredFeatures.add(feature)) {
+      appendToLog(feature + " has no effect");
+    }
+  }
+
+  public List<String> ignoredFeatures() {
+    return List.copyOf(ignoredFeatures);
   }
 
   private void appendToLog(String message) {

@@ -171,13 +171,13 @@ public final class OpenDescriptor extends OpenFile {
   }
 
   /** Like {@link #await}, until {@code other} reports free buffer space with POLLOUT. */
-  public long awaitWritable(Call call, Descriptor other) {
+  public long awaitWritable(Call call, Descriptor other, long timeoutNanos) {
     if (!call.isRetry()) {
       Descriptor.Watcher watcher = waker(call, POLLOUT);
       other.watch(watcher);
       call.onCompletion(() -> other.unwatch(watcher));
     }
-    return await(call, 0, 0);
+    return await(call, 0, timeoutNanos);
   }
 
   /** Returns a watcher that wakes {@code call} on any of {@code events}, POLLERR or POLLHUP. */

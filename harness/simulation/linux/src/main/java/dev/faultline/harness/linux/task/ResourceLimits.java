@@ -1,6 +1,10 @@
 package dev.faultline.harness.linux.task;
 
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_AS;
 import static dev.faultline.harness.linux.abi.Resource.RLIMIT_CORE;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_CPU;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_DATA;
+import static dev.faultline.harness.linux.abi.Resource.RLIMIT_FSIZE;
 import static dev.faultline.harness.linux.abi.Resource.RLIMIT_NICE;
 import static dev.faultline.harness.linux.abi.Resource.RLIMIT_NOFILE;
 import static dev.faultline.harness.linux.abi.Resource.RLIMIT_NPROC;
@@ -71,6 +75,9 @@ public final class ResourceLimits {
       if (Long.compareUnsigned(hard, hardLimits[resource]) > 0) {
         return -Errno.EPERM;
       }
+      if (soft != softLimits[resource]) {
+        reportIfIgnored(call, resource);
+      }
       softLimits[resource] = soft;
       hardLimits[resource] = hard;
     }
@@ -78,5 +85,21 @@ public final class ResourceLimits {
       Structs.write(call, oldAddress, old);
     }
     return 0;
+  }
+
+  private static void reportIfIgnored(Call call, int resource) {
+    String name =
+        switch (resource) {
+          case RLIMIT_CPU -> "RLIMIT_CPU";
+          case RLIMIT_FSIZE -> "RLIMIT_FSIZE";
+          case RLIMIT_DATA -> "RLIMIT_DATA";
+          case RLIMIT_STACK -> "RLIMIT_STACK";
+          case RLIMIT_NPROC -> "RLIMIT_NPROC";
+          case RLIMIT_AS -> "RLIMIT_AS";
+          default -> null;
+        };
+    if (name != null) {
+      call.process().node().reportIgnored(name);
+    }
   }
 }

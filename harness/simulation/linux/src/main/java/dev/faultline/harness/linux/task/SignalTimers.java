@@ -152,6 +152,9 @@ public final class SignalTimers implements SyscallHandler {
       return -Errno.EINVAL;
     }
     if (which != ITIMER_REAL) { // The other timers count CPU time, and never expire here.
+      if (address != 0 && TimeStructs.readTimeval(call, address + SIZEOF_TIMEVAL) > 0) {
+        call.process().node().reportIgnored("setitimer with CPU time");
+      }
       return 0;
     }
     long interval = address == 0 ? 0 : TimeStructs.readTimeval(call, address);
