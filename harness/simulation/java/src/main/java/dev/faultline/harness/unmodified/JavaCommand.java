@@ -299,6 +299,7 @@ record JavaCommand(
   private static Map<String, String> environment(Map<String, String> variables) {
     Map<String, String> environment = new LinkedHashMap<>(variables);
     environment.put(PARENT_DEATH_SIGNAL_VARIABLE, "KILL");
+    environment.putIfAbsent("PATH", "/usr/local/bin:/usr/bin:/bin");
     return environment;
   }
 

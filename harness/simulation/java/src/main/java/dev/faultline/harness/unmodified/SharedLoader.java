@@ -1,5 +1,6 @@
 package dev.faultline.harness.unmodified;
 
+import java.lang.reflect.Method;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.etcd.EtcdDriver;
 import dev.faultline.harness.system.etcd.EtcdServer;
@@ -75,6 +76,21 @@ final class SharedLoader extends URLClassLoader {
     super("servers", urls(key.classPath), ClassLoader.getPlatformClassLoader());
     clearAssertionStatus();
     key.assertions.forEach(this::applyAssertionOption);
+    addServicesOfJdkTools();
+  }
+
+  /**
+   * Lets ServiceLoader find the providers in modules such as {@code jdk.compiler}. The JDK defines
+   * those to the application class loader, for which this loader stands in.
+   */
+  private void addServicesOfJdkTools() {
+    try {
+      Method bind = ModuleLayer.class.getDeclaredMethod("bindToLoader", ClassLoader.class);
+      bind.setAccessible(true);
+      bind.invoke(ModuleLayer.boot(), this);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("this JDK finds service providers in another way", e);
+    }
   }
 
   /**

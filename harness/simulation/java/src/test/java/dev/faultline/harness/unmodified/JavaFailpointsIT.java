@@ -2,11 +2,14 @@ package dev.faultline.harness.unmodified;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.harness.simulation.SimulatorFault;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,5 +66,32 @@ class JavaFailpointsIT {
             "4: 3 s",
             "restarted with 134",
             "[exit code 0]");
+  }
+
+  /** Writes through one descriptor, and first syncs through another. */
+  @SimulatedProgram.Failpoints("error during fsync:log")
+  static final class Flusher {
+    public static void main(String[] arguments) throws IOException {
+      String log = arguments[0] + "/log";
+      try (var writer = new FileOutputStream(log);
+          var flusher = new FileOutputStream(log)) {
+        writer.write(1);
+        for (FileOutputStream each : List.of(flusher, flusher, writer, writer)) {
+          try {
+            each.getFD().sync();
+            System.out.println("synced");
+          } catch (IOException e) {
+            System.out.println("failed");
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void eachDescriptorGetsAWritebackErrorOnce() throws Exception {
+    var trackingWrites = Map.of(SimulatorFault.POWER_LOSS, Double.MIN_VALUE);
+    assertThat(SimulatedProgram.run(Flusher.class, 1, trackingWrites, 1, directory))
+        .startsWith("failed", "synced", "failed", "synced", "[exit code 0]");
   }
 }

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -261,5 +262,30 @@ final class SimulatedProgram {
         throw new IllegalStateException(e);
       }
     }
+  }
+
+  /** Returns what {@code program} prints without a simulator, in the format of {@link #run}. */
+  static List<String> runInPlainJvm(Class<?> program, Path directory)
+      throws IOException, InterruptedException {
+    Path output = directory.resolve("plain");
+    Process jvm =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                program.getName())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(jvm.waitFor(2, TimeUnit.MINUTES)).as("the plain JVM exits").isTrue();
+    } finally {
+      jvm.destroyForcibly();
+    }
+    List<String> lines = new ArrayList<>(Files.readAllLines(output));
+    lines.add("[exit code " + jvm.exitValue() + "]");
+    return lines;
   }
 }

@@ -2,7 +2,6 @@ package dev.faultline.harness.unmodified;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -10,7 +9,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -237,34 +235,11 @@ class ThreadIntrospectionIT {
   @Tag("nightly")
   @Test
   void aSimulatedProcessSeesWhatAPlainJvmSees() throws Exception {
-    List<String> expected = runInPlainJvm();
+    List<String> expected = SimulatedProgram.runInPlainJvm(Inspector.class, directory);
     assertThat(expected).contains("deadlock: [lock-a, lock-b, monitor-a, monitor-b]");
 
     // The other process has the same threads, which must stay invisible.
     assertThat(SimulatedProgram.run(Inspector.class, 1, Map.of(), 2, directory))
         .containsExactlyElementsOf(expected);
-  }
-
-  private List<String> runInPlainJvm() throws IOException, InterruptedException {
-    Path output = directory.resolve("plain");
-    Process jvm =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Inspector.class.getName())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(jvm.waitFor(2, TimeUnit.MINUTES)).as("the plain JVM exits").isTrue();
-    } finally {
-      jvm.destroyForcibly();
-    }
-    List<String> lines = new ArrayList<>(Files.readAllLines(output));
-    lines.add("[exit code " + jvm.exitValue() + "]");
-    return lines;
   }
 }

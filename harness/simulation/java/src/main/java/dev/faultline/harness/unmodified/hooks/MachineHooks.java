@@ -19,6 +19,7 @@ public final class MachineHooks {
   /** The file descriptor limit that every simulated process sees. */
   private static final long MAX_FILES = 1 << 16;
 
+  private static final long OPEN_FILES = 64;
   private static final long FIRST_PID = 1_000;
 
   /**
@@ -63,6 +64,7 @@ public final class MachineHooks {
       case "getUsed" -> USED_BYTES;
       case "getFreeMemorySize" -> MEMORY_BYTES - USED_BYTES;
       case "getMaxFileDescriptorCount" -> MAX_FILES;
+      case "getOpenFileDescriptorCount" -> OPEN_FILES;
       case "getUptime" -> uptime;
       case "getStartTime" -> simulation.currentTimeMillis() - uptime;
       case "getProcessCpuTime",
