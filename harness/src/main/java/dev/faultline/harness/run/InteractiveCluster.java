@@ -87,6 +87,7 @@ public final class InteractiveCluster implements AutoCloseable {
     files.sweepOrphans();
     this.directory = files.createDirectory(Instant.now());
     this.environment = new LocalEnvironment(request, directory, new Interruptions());
+    environment.allowUnplannedFaults();
     this.start =
         new ClusterStart(
             environment,

@@ -70,6 +70,7 @@ final class LocalEnvironment implements RunEnvironment {
   private final RunRequest request;
   private final RunDirectory directory;
   private final RunLedger ledger;
+  private boolean allowsUnplannedFaults;
   private final RandomGenerator random;
   private final GcPauses gc = new GcPauses();
   private final ChaosSource chaos;
@@ -143,6 +144,11 @@ final class LocalEnvironment implements RunEnvironment {
     ledger.addComment(message);
   }
 
+  /** Prepares the cluster for clock faults that are not in the plan. Call it before the start. */
+  public void allowUnplannedFaults() {
+    allowsUnplannedFaults = true;
+  }
+
   @Override
   public ManagedCluster createCluster(ClusterEvents events) throws EnvironmentException {
     Set<Capability> needs =
@@ -161,6 +167,7 @@ final class LocalEnvironment implements RunEnvironment {
                 .map(certificates ->
                     new NodeCertificates(certificates, RunFiles.certificates(directory))),
             needs.contains(Capability.DISK),
+            allowsUnplannedFaults || needs.contains(Capability.CLOCK_SET),
             request.upgrade());
     try {
       cleanUpFailedStart();

@@ -305,6 +305,7 @@ class ComposeSafetyIT {
             project.resolve("logs"),
             Optional.empty(),
             false,
+            /* clocksCanBeSet= */ false,
             hasUpgrade ? Optional.of(toSameImage) : Optional.empty()),
         ledger,
         new SplittableRandom(),

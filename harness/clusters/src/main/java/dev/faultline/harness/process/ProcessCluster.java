@@ -24,6 +24,7 @@ import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.machine.FakeTime;
+import dev.faultline.harness.system.machine.MonotonicSleep;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -52,6 +53,11 @@ public final class ProcessCluster {
   public static ManagedCluster create(
       ClusterLayout layout, RunLedger ledger, RandomGenerator random, ClusterEvents events)
       throws IOException, EnvironmentException {
+    if (layout.nodes().stream().anyMatch(node -> usesFakeTime(layout, node))
+        && MonotonicSleep.library().isEmpty()) {
+      events.progress(
+          "cc is missing or failed, so libfaketime 0.9.10 may make time.sleep fail in Python");
+    }
     Ports ports = new Ports(random);
     Map<String, InetSocketAddress> peers = addresses(layout.nodes(), ports);
     Map<String, Map<String, Integer>> extraPorts =
@@ -129,12 +135,17 @@ public final class ProcessCluster {
         layout.system().process(node, layout.options()).with(ProgramOutput.nodeEnvironment(output));
 
     FakeTime clock =
-        layout.system().roleOf(node.node()).timekeeping() == Timekeeping.LIBC
-                && FakeTime.isInstalled()
+        usesFakeTime(layout, node.node())
             ? FakeTime.of(launch, layout.dataDirectory().resolve(node.node() + ".clock"))
             : null;
     return new NodeProcess.StartConfig(
         ParentDeathSignal.killWithParent(clock == null ? launch : clock.launch()), clock);
+  }
+
+  private static boolean usesFakeTime(ClusterLayout layout, String node) {
+    return layout.clocksCanBeSet()
+        && layout.system().roleOf(node).timekeeping() == Timekeeping.LIBC
+        && FakeTime.isInstalled();
   }
 
   /** The later starts of one node. */

@@ -28,6 +28,7 @@ import java.util.Optional;
  * @param logDirectory the parent of the nodes' log directories
  * @param certificates issues the nodes' TLS certificates, if they use TLS
  * @param disksCanFail whether to set up the nodes' disks for fault injection
+ * @param clocksCanBeSet whether to set up the nodes' wall clocks for fault injection
  * @param upgrade the version that nodes may be restarted on
  */
 public record ClusterLayout(
@@ -40,6 +41,7 @@ public record ClusterLayout(
     Path logDirectory,
     Optional<NodeCertificates> certificates,
     boolean disksCanFail,
+    boolean clocksCanBeSet,
     Optional<Upgrade> upgrade) {
 
   public ClusterLayout {
@@ -102,6 +104,7 @@ public record ClusterLayout(
         logDirectory,
         certificates,
         disksCanFail,
+        /* clocksCanBeSet= */ true,
         Optional.empty());
   }
 
@@ -117,7 +120,9 @@ public record ClusterLayout(
             dataDirectory,
             logDirectory,
             certificates,
-            disksCanFail));
+            disksCanFail,
+            clocksCanBeSet,
+            Optional.empty()));
   }
 
   /** Returns the files through which {@code node} reports assertions. */

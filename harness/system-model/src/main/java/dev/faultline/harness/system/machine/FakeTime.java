@@ -60,7 +60,8 @@ public final class FakeTime {
         launch
             .environment()
             .getOrDefault("LD_PRELOAD", System.getenv().getOrDefault("LD_PRELOAD", ""));
-    return others.isBlank() ? library.toString() : library + ":" + others;
+    String ours = MonotonicSleep.library().map(first -> first + ":").orElse("") + library;
+    return others.isBlank() ? ours : ours + ":" + others;
   }
 
   /**

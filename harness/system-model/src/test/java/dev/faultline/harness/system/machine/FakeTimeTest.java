@@ -96,4 +96,18 @@ class FakeTimeTest {
   private FakeTime clock(Map<String, String> environment) throws IOException {
     return FakeTime.of(new Launch(List.of("server"), environment), directory.resolve("n1.clock"));
   }
+
+  @Test
+  void pythonSleepsForTheTimeThatItAsksFor() throws IOException {
+    assumeTrue(
+        MonotonicSleep.library().isPresent() && Files.exists(Path.of("/usr/bin/python3")),
+        "the test needs cc and python3");
+    FakeTime clock = clock(Map.of());
+    clock.set(ClockState.offsetBy(Duration.ofDays(2)));
+    String script =
+        "import time; t = time.monotonic(); time.sleep(0.02); print(time.monotonic() - t >= 0.02)";
+
+    assertThat(said(clock.launch().environment(), "/usr/bin/python3", "-c", script))
+        .isEqualTo("True");
+  }
 }
