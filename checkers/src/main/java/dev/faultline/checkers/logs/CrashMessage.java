@@ -99,6 +99,26 @@ public final class CrashMessage {
           "(?<!\\S)(?:panic: |fatal error: |panicked at |Exception in thread |Segmentation fault"
               + "|Assertion .* failed|terminate called ).*");
 
+  /**
+   * Each match of {@link #PANIC}, {@link #ONE_LINE} and {@link #PREFIXED_PANIC} contains one of
+   * these. Searching for them first spares nearly all log lines the patterns.
+   */
+  private static final List<String> PANIC_WORDS =
+      List.of(
+          "panic",
+          "fatal error: ",
+          "terminat",
+          "Exception in thread ",
+          "Assertion ",
+          "Sanitizer: ",
+          "Check failed: ",
+          "(): ",
+          "double free ",
+          " is not true",
+          "Fatal Python error: ",
+          "** (",
+          "Segmentation fault");
+
   private static final Pattern ERROR_WORD =
       Pattern.compile(
           "(?i)(?<![\\w-])(?:fatal|panic|critical|error|failed|cannot|corrupt(?:ed)?)\\b");
@@ -136,6 +156,9 @@ public final class CrashMessage {
    * does not count, because servers also print one for each broken connection.
    */
   public static Optional<String> panicIn(String line) {
+    if (PANIC_WORDS.stream().noneMatch(line::contains)) {
+      return Optional.empty();
+    }
     return Stream.of(PANIC, ONE_LINE, PREFIXED_PANIC)
         .map(format -> format.matcher(line))
         .filter(Matcher::find)

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -111,7 +112,7 @@ final class NodeLogScanner {
         reader(
             new LimitedInputStream(Files.newInputStream(file), ShutdownMark.bytesBefore(file)))) {
       ErrorGroup current = null;
-      boolean followsNonError = false;
+      String previous = "";
       long number = 0;
       for (String rawLine = reader.readLine(); rawLine != null; rawLine = reader.readLine()) {
         number++;
@@ -119,8 +120,9 @@ final class NodeLogScanner {
         if (!isContinuation(line)) {
           // Ignore an exception on the line after a warning: it is the warning's cause, such as a
           // broken connection.
-          boolean isErrorLine = isErrorLine(line) && !(followsNonError && isCause(line));
-          followsNonError = NON_ERROR_LEVEL.matcher(line).find();
+          boolean isErrorLine =
+              isErrorLine(line) && !(isCause(line) && NON_ERROR_LEVEL.matcher(previous).find());
+          previous = line;
           current =
               isErrorLine ? addToGroup(line, file.getFileName() + ":" + number, groups) : null;
         } else if (current != null) {
@@ -147,15 +149,20 @@ final class NodeLogScanner {
     return group;
   }
 
+  /**
+   * Each pattern runs only on lines that have a word that it needs, which is far cheaper to find.
+   */
   private static boolean isErrorLine(String line) {
-    return THROWABLE.matcher(line).find()
+    return ((line.contains("Exception") || line.contains("Error"))
+            && THROWABLE.matcher(line).find())
         || CrashMessage.panicIn(line).isPresent()
-        || ZAP_LEVEL.matcher(line).find()
-        || FATAL.matcher(line).find();
+        || (line.contains("panic") && ZAP_LEVEL.matcher(line).find())
+        || (line.toLowerCase(Locale.ROOT).contains("fatal")
+            && (ZAP_LEVEL.matcher(line).find() || FATAL.matcher(line).find()));
   }
 
   private static boolean isContinuation(String line) {
-    return CONTINUATION.matcher(line).find();
+    return CONTINUATION.matcher(line).lookingAt();
   }
 
   /**

@@ -24,7 +24,7 @@ public final class SparseFiles {
   private static final int BUFFER_BYTES = 16 * BLOCK_BYTES;
 
   /** Reading a smaller file completely is faster than loading JNA. */
-  private static final long MIN_SEEK_BYTES = 1L << 27;
+  private static final long MIN_SEEK_BYTES = 1L << 24;
 
   private static final int O_RDONLY = 0;
   private static final int O_CLOEXEC = 0x80000;

@@ -23,8 +23,21 @@ public final class ControlCharacters {
    * newline, as a JSON escape (a backslash, {@code u} and four hex digits). Valid JSON stays valid.
    */
   public static String escape(String text) {
+    if (isPlainAscii(text)) {
+      return text; // All output of simulated Java nodes passes through here.
+    }
     return CONTROL
         .matcher(FORMATTING.matcher(text).replaceAll(""))
         .replaceAll(found -> String.format(Locale.ROOT, "\\\\u%04x", found.group().codePointAt(0)));
+  }
+
+  private static boolean isPlainAscii(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char each = text.charAt(i);
+      if ((each < ' ' || each > '~') && each != '\n' && each != '\t') {
+        return false;
+      }
+    }
+    return true;
   }
 }

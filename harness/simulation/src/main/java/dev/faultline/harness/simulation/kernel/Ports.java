@@ -93,24 +93,40 @@ public final class Ports<S extends NetworkSocket> {
    * hosts and to the shared port space.
    */
   List<S> reachable(S sender, InetSocketAddress to) {
+    return reachable(sender, to, boundTo(to.getPort()));
+  }
+
+  private List<S> reachable(S sender, InetSocketAddress to, List<S> candidates) {
     InetAddress address = to.getAddress();
-    int port = to.getPort();
+
     Host source = sender.host();
     Host target = sender.network.hostAt(address);
     if (target != null) {
       boolean isTunnel = source == null || target.isForwarded();
       InetAddress loopback = NetworkSocket.loopbackOfSameFamily(address);
-      return boundTo(port).stream()
+      return candidates.stream()
           .filter(each -> target.equals(each.host()))
           .filter(each -> each.isBoundTo(address) || (isTunnel && each.isBoundTo(loopback)))
           .toList();
     }
-    if (source != null && hasEverBound(source, to)) {
-      return onSameHost(sender, address, port);
-    }
-    return boundTo(address, port).stream()
-        .filter(each -> !each.hasPrivateLoopback() || Objects.equals(each.host(), source))
+    boolean staysOnHost = source != null && hasEverBound(source, to);
+    return candidates.stream()
+        .filter(each -> each.isBoundTo(address))
+        .filter(each ->
+            Objects.equals(each.host(), source) || !(staysOnHost || each.hasPrivateLoopback()))
         .toList();
+  }
+
+  /**
+   * Returns the reachable sockets that listen. A port can have thousands of others in TIME_WAIT.
+   */
+  List<S> listeners(S sender, InetSocketAddress to) {
+    return reachable(
+        sender,
+        to,
+        bound.getOrDefault(to.getPort(), List.of()).stream()
+            .filter(NetworkSocket::isListening)
+            .toList());
   }
 
   private boolean hasEverBound(Host host, InetSocketAddress to) {

@@ -138,8 +138,7 @@ public final class StreamSocket extends NetworkSocket {
    */
   private @Nullable StreamSocket listener() {
     InetSocketAddress to = Objects.requireNonNull(remote());
-    List<StreamSocket> listeners =
-        ports.reachable(this, to).stream().filter(StreamSocket::isListening).toList();
+    List<StreamSocket> listeners = ports.listeners(this, to);
     return listeners.isEmpty() ? null : listeners.get(local().getPort() % listeners.size());
   }
 

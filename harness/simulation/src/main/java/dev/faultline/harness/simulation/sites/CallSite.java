@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -52,6 +54,10 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
   private static final int OTHER_LAYERS = 3;
 
   private static final int SUMMARY_FRAMES = 10;
+  private static final int MAX_PLAIN_NAMES = 50_000;
+
+  /** The results of {@link #plainName}. Each run of a hunt names the same functions. */
+  private static final Map<String, String> PLAIN_NAMES = new HashMap<>();
 
   /** Names the site of a call. {@code target} is a {@link #fileKind}, or a kind of peer. */
   public static CallSite of(SiteCall call, String target, List<StackFrame> stack) {
@@ -102,6 +108,15 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
    * closure is named after the function that contains it, because compilers renumber closures.
    */
   private static String plainName(String function) {
+    synchronized (PLAIN_NAMES) {
+      if (PLAIN_NAMES.size() >= MAX_PLAIN_NAMES) {
+        PLAIN_NAMES.clear();
+      }
+      return PLAIN_NAMES.computeIfAbsent(function, CallSite::simplify);
+    }
+  }
+
+  private static String simplify(String function) {
     return function
         .replaceAll("\\[.*]|(?<=\\w)<[^<>]*>| as .*(?=>)|[()*]|lambda\\$|\\$\\d+", "")
         .replaceFirst(".*/", "")
