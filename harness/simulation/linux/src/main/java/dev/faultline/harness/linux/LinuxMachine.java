@@ -263,6 +263,11 @@ final class LinuxMachine implements NodeMachine {
   }
 
   @Override
+  public void beginRecovery() {
+    disk.beginRecovery();
+  }
+
+  @Override
   public void setDisk(DiskState state) {
     disk.setFaults(state);
     if (node == null) { // The kill may come before the planned power loss.

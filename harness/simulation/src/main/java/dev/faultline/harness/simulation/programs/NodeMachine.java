@@ -90,6 +90,9 @@ public interface NodeMachine {
   /** Applies the background fault rates in {@code rates}. All earlier writes become durable. */
   void setFaultRates(SimulatorFaultRates rates);
 
+  /** Notifies the machine that the workload's faults are over, and the cluster must now recover. */
+  default void beginRecovery() {}
+
   /** Applies a disk fault from the fault plan. */
   void setDisk(DiskState state);
 

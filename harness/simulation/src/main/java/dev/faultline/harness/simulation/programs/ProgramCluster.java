@@ -389,6 +389,7 @@ public final class ProgramCluster extends VirtualCluster {
   @Override
   public void stopMachineFaults() {
     sites.setCounting(false);
+    nodes.values().forEach(node -> node.machine().beginRecovery());
     setFaultRates(
         simulation
             .faultRates()

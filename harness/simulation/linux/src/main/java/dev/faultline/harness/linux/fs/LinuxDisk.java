@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The disk of a machine that runs a Linux program, and the other state that outlives a process. */
@@ -26,12 +28,17 @@ public final class LinuxDisk extends ProgramDisk {
 
   private static final int OUTAGES_ONE_IN = 4;
 
+  private static final int MAX_SLOW_FILES_IN_RECOVERY = 32;
+  private static final long FAST_SYNC_NANOS = 50_000;
+
   private final FileMetadata metadata;
   private final SharedMemory sharedMemory = new SharedMemory();
   private final Map<Integer, SemaphoreSet> semaphores = new LinkedHashMap<>();
   private int nextSemaphoreId;
   private boolean hasMappings;
   private boolean hasDirectIo;
+  private boolean isRecovering;
+  private final Set<Path> syncedInRecovery = new LinkedHashSet<>();
 
   /** Creates a disk without faults. The parameters are those of {@link ProgramDisk}. */
   public LinuxDisk(
@@ -102,11 +109,30 @@ public final class LinuxDisk extends ProgramDisk {
   }
 
   /**
+   * Makes the disk fast once it has synced many different files from now on. After a crash,
+   * PostgreSQL syncs a thousand, and simulating the clients that wait meanwhile tests nothing. A
+   * server that syncs only its log keeps the slow disk, which widens the races of its recovery.
+   */
+  public void beginRecovery() {
+    isRecovering = true;
+  }
+
+  /** Notes that a program syncs {@code file}. See {@link #beginRecovery}. */
+  public void noteSync(Path file) {
+    if (isRecovering && model().contains(file)) {
+      syncedInRecovery.add(file);
+    }
+  }
+
+  /**
    * Returns the latency of a sync that begins now, not counting an injected slow-disk fault. The
    * sync may trigger a random power loss.
    */
   public long beginSyncNanos() {
     countSync();
+    if (syncedInRecovery.size() > MAX_SLOW_FILES_IN_RECOVERY) {
+      return FAST_SYNC_NANOS;
+    }
     long stallNanos = faultRates().occurs(SimulatorFault.STALL, random()) ? stall(stallNanos()) : 0;
     if (tracksWrites()) {
       maybeLosePower();

@@ -116,6 +116,7 @@ final class DiskCalls implements SyscallHandler {
     if (file == null || file.has(O_PATH)) {
       return -Errno.EBADF;
     }
+    disk(call).noteSync(file.name());
     return switch (file.type()) {
       case S_IFREG, S_IFDIR, S_IFBLK ->
           beginSync(call, disk(call).syncOfFile(file.link(), file.name(), file.inode()), 0);
