@@ -57,6 +57,7 @@ class ConformanceIT {
         "pipes",
         "fifos",
         "closing",
+        "settings",
         "ancillary",
         "fdlinks",
         "deep",

@@ -22,6 +22,14 @@ public final class Sched {
   public static final int CLONE_ARGS_CHILD_TID = 16;
   public static final int CLONE_ARGS_PARENT_TID = 24;
 
+  // Scheduling policies. See sched(7).
+  public static final int SCHED_OTHER = 0;
+  public static final int SCHED_FIFO = 1;
+  public static final int SCHED_RR = 2;
+  public static final int SCHED_BATCH = 3;
+  public static final int SCHED_IDLE = 5;
+  public static final int SCHED_RESET_ON_FORK = 0x40000000;
+
   // personality(2).
   public static final int ADDR_NO_RANDOMIZE = 0x40000;
 

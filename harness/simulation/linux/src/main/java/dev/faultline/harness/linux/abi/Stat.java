@@ -50,6 +50,7 @@ public final class Stat {
 
   // utimensat(2).
   public static final int UTIME_NOW = 0x3fffffff;
+  public static final int UTIME_OMIT = 0x3ffffffe;
 
   // Size of struct statfs.
   public static final int SIZEOF_STATFS = 120;

@@ -77,6 +77,9 @@ public final class FileMetadata {
   /** The mtimes that programs set explicitly, which must not be mistaken for host time. */
   private final Map<Key, Long> explicitMtimes = new LinkedHashMap<>();
 
+  /** The atimes that programs set explicitly. Any other file's atime equals its mtime. */
+  private final Map<Key, Long> explicitAtimes = new LinkedHashMap<>();
+
   /** Creates the metadata for the machine whose data directory is {@code directory}. */
   FileMetadata(Path directory) throws IOException {
     this.createdNanos =
@@ -146,6 +149,15 @@ public final class FileMetadata {
     explicitMtimes.put(key(statx), nanos(statx, STX_MTIME));
   }
 
+  /** Remembers the file's current atime if a program has chosen it, and otherwise forgets it. */
+  public void recordAtime(ByteBuffer statx, boolean isExplicit) {
+    if (isExplicit) {
+      explicitAtimes.put(key(statx), nanos(statx, STX_ATIME));
+    } else {
+      explicitAtimes.remove(key(statx));
+    }
+  }
+
   /** Returns a file's virtual inode number. Numbers are assigned in the order of first use. */
   public long virtualInode(long onDevice, long inode, long nowNanos) {
     return lookUpOrAssign(new Key(onDevice, inode), nowNanos).inode;
@@ -168,6 +180,10 @@ public final class FileMetadata {
     if (!isCreatedByNode && (type != S_IFREG || nanos >= createdNanos)) {
       nanos = 0; // The kernel or other host processes may change this timestamp.
     }
+    if (hasHostMtime(statx)) {
+      explicitAtimes.remove(key(statx));
+    }
+    long atimeNanos = explicitAtimes.getOrDefault(key(statx), nanos);
     VirtualInode known = lookUpOrAssign(key(statx), nanos);
     int minor = devices.computeIfAbsent(device(statx, STX_DEV_MAJOR), _ -> devices.size() + 1);
     if (isCreatedByNode || (owner != 0 && statx.getInt(STX_UID) == owner)) {
@@ -187,9 +203,9 @@ public final class FileMetadata {
         .putInt(STX_DEV_MAJOR, DISK_MAJOR)
         .putInt(STX_DEV_MINOR, minor);
     statx.putLong(STX_MNT_ID, minor);
-    for (int offset : new int[] {STX_ATIME, STX_MTIME, STX_CTIME}) {
-      putTimestamp(statx, offset, nanos);
-    }
+    putTimestamp(statx, STX_ATIME, atimeNanos);
+    putTimestamp(statx, STX_MTIME, nanos);
+    putTimestamp(statx, STX_CTIME, nanos);
     putTimestamp(statx, STX_BTIME, Math.min(known.firstSeenNanos, nanos));
   }
 

@@ -99,8 +99,8 @@ final class SocketOptions implements SyscallHandler {
 
   /** Returns the value that a program sets, and reports if that enables an ignored option. */
   private static byte[] readValue(Call call, int level, int name) throws BadAddressException {
-    byte[] value =
-        call.read(call.argument(3), Math.clamp((int) call.argument(4), 0, MAX_VALUE_BYTES));
+    int length = (int) call.argument(4);
+    byte[] value = call.read(call.argument(3), Math.clamp(length, 0, MAX_VALUE_BYTES));
     String ignored = IgnoredSocketOptions.describe(level, name);
     if (ignored != null && !Arrays.equals(value, new byte[value.length])) {
       call.process().node().reportIgnored(ignored);

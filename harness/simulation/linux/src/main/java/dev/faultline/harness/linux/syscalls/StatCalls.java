@@ -7,6 +7,7 @@ import static dev.faultline.harness.linux.abi.Stat.PATH_MAX;
 import static dev.faultline.harness.linux.abi.Stat.SIZEOF_STATX;
 import static dev.faultline.harness.linux.abi.Stat.STATX_ALL;
 import static dev.faultline.harness.linux.abi.Stat.UTIME_NOW;
+import static dev.faultline.harness.linux.abi.Stat.UTIME_OMIT;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.linux.fs.Confinement;
@@ -114,11 +115,15 @@ final class StatCalls implements SyscallHandler {
       Target file = path == 0 ? Target.ofFd(dirfd) : new Target(dirfd, path, flags);
       long scratch = call.scratch(SIZEOF_STATX);
       if (call.inject(STATX, file.dirfd, file.path, file.flags, STATX_ALL, scratch) == 0) {
-        call.process()
-            .node()
-            .disk()
-            .metadata()
-            .recordExplicitMtime(Structs.read(call, scratch, SIZEOF_STATX));
+        FileMetadata metadata = call.process().node().disk().metadata();
+        ByteBuffer statx = Structs.read(call, scratch, SIZEOF_STATX);
+        if (Structs.readLong(call, times + 3L * Long.BYTES) != UTIME_OMIT) {
+          metadata.recordExplicitMtime(statx);
+        }
+        long atimeNanos = Structs.readLong(call, times + Long.BYTES);
+        if (atimeNanos != UTIME_OMIT) {
+          metadata.recordAtime(statx, atimeNanos != UTIME_NOW);
+        }
       }
     }
     return result;

@@ -37,6 +37,7 @@ public final class Syscalls {
     new SystemInfoCalls(scheduler::nowNanos, network).registerIn(calls);
     new SystemInfoFiles(scheduler::nowNanos, network).registerIn(calls);
     new StatCalls(scheduler::nowNanos).registerIn(calls);
+    new SchedulingCalls().registerIn(calls);
     new UserCalls().registerIn(calls);
     new XattrCalls().registerIn(calls);
     new SharedMemoryCalls().registerIn(calls);

@@ -35,8 +35,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Handles the calls that describe the machine, its scheduler and its limits, and getrandom(2). The
- * results do not depend on the host.
+ * Handles the calls that describe the machine and its limits, and getrandom(2). The results do not
+ * depend on the host.
  */
 final class SystemInfoCalls implements SyscallHandler {
 
@@ -65,16 +65,6 @@ final class SystemInfoCalls implements SyscallHandler {
         GETRLIMIT,
         SETRLIMIT,
         PRLIMIT64,
-        SCHED_GETAFFINITY,
-        SCHED_SETAFFINITY,
-        SCHED_GETSCHEDULER,
-        SCHED_SETSCHEDULER,
-        SCHED_GETPARAM,
-        SCHED_SETPARAM,
-        SCHED_GET_PRIORITY_MAX,
-        SCHED_GET_PRIORITY_MIN,
-        GETPRIORITY,
-        SETPRIORITY,
         IOPRIO_GET,
         IOPRIO_SET,
         PERSONALITY,
@@ -123,11 +113,6 @@ final class SystemInfoCalls implements SyscallHandler {
       case PRLIMIT64 -> {
         return prlimit64(call, arg0, arg1);
       }
-      case SCHED_GETAFFINITY -> {
-        call.write(call.argument(2), new byte[] {1, 0, 0, 0, 0, 0, 0, 0});
-        return Long.BYTES;
-      }
-      case SCHED_GETPARAM -> call.write(arg1, new byte[Integer.BYTES]);
       case MLOCKALL -> { // Swapping cannot be observed in virtual time, so nothing is locked.
         int flags = (int) arg0;
         return (flags & ~MCL_ONFAULT) == 0
@@ -135,9 +120,7 @@ final class SystemInfoCalls implements SyscallHandler {
             ? -Errno.EINVAL
             : 0;
       }
-      case GETPRIORITY -> {
-        return 20; // The raw call returns 20 minus the nice value.
-      }
+
       default -> {
         // The remaining calls return 0 and have no effect.
       }
