@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       CheckBenchmark.class,
       CommandBenchmark.class,
+      ConformanceBenchmark.class,
       ElleBenchmark.class,
       EnduranceBenchmark.class,
       BenchCommand.Generate.class,
@@ -39,7 +40,7 @@ public final class BenchCommand implements Runnable, MaintainersCommand {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "missing benchmark; choose check, command, elle, simulation, unmodified, linux, server, endurance"
+        "missing benchmark; choose check, command, conformance, elle, simulation, unmodified, linux, server, endurance"
             + " or generate");
   }
 

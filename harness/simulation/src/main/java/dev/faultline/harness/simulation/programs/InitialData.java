@@ -1,17 +1,9 @@
 package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterEvents;
-import dev.faultline.harness.cluster.NodeExit;
-import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.harness.simulation.SimulatedClock;
-import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.SimulationContext;
-import dev.faultline.harness.simulation.SimulatorFaultRates;
-import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.Launch;
-import dev.faultline.harness.system.NodeWatch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,8 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.OptionalInt;
 
 /**
  * The files that a node's initialization command writes.
@@ -34,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 final class InitialData {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
-  private static final Seed SEED = new Seed(0);
+
   private static final int SHOWN_LINES = 10;
 
   private record Key(String node, Launch launch) {}
@@ -88,47 +79,15 @@ final class InitialData {
 
   private void execute(String node, Launch launch, List<Path> inputs)
       throws EnvironmentException, IOException {
-    VirtualScheduler scheduler = new VirtualScheduler();
-    SimulatorFaultRates noFaults = SimulatorFaultRates.CALM;
     Path logs = Files.createDirectory(scratch.path().resolve("logs"));
     Path log = Files.createFile(logs.resolve("init.log"));
-    SimulationContext context =
-        new SimulationContext(
-            scheduler,
-            SEED,
-            List.of(),
-            noFaults,
-            new Warnings(),
-            NodeWatch.NONE,
-            logs,
-            inputs,
-            false,
-            Optional.empty());
-    SimulatedNetwork links =
-        new SimulatedNetwork(scheduler, context.randomStream("network"), noFaults);
-    LoopbackNetwork network = new LoopbackNetwork(scheduler, links, scheduler::nowNanos);
-    SimulatedClock clock = new SimulatedClock(noFaults, context.randomStream("clock"));
-    CompletableFuture<Integer> exit = new CompletableFuture<>();
-    try (NodePrograms.Machines machines = NodePrograms.require().begin(context, network)) {
-      NodeMachine machine =
-          machines.machine(
-              new NodeMachine.Setup(
-                  node, launch, data, data, log, clock, exit::complete, () -> {}));
-      machine.start();
-      try {
-        boolean isRunnable = true;
-        while (isRunnable && !exit.isDone() && scheduler.nowNanos() < TIMEOUT.toNanos()) {
-          isRunnable = scheduler.runNext();
-        }
-      } finally {
-        machine.kill();
-      }
-    }
-    if (!exit.isDone()) {
+    OptionalInt exit =
+        new SingleProgram(node, launch, inputs, data, log).run(TIMEOUT, nondeterminism::add);
+    if (exit.isEmpty()) {
       throw failure(node, "did not finish within " + TIMEOUT.toMinutes() + " minutes", log);
     }
-    if (exit.join() != 0) {
-      throw failure(node, "exited with code " + exit.join(), log);
+    if (exit.getAsInt() != 0) {
+      throw failure(node, "exited with code " + exit.getAsInt(), log);
     }
   }
 
@@ -142,19 +101,5 @@ final class InitialData {
         "the 'simulated-init' command of %s %s%s"
             .formatted(node, problem, output.isEmpty() ? "" : ":\n    " + output),
         "Install what it needs, or correct it in the system file.");
-  }
-
-  /** Collects warnings. The other events come from clusters, not from a single machine. */
-  private final class Warnings implements ClusterEvents {
-    @Override
-    public void mayNotReproduce(String reason) {
-      nondeterminism.add(reason);
-    }
-
-    @Override
-    public void exited(NodeExit exit) {}
-
-    @Override
-    public void lost(String reason) {}
   }
 }
