@@ -16,7 +16,8 @@ static void use_file(int file) {
     struct stat status;
     SHOW(pwrite(file, "abc", 3, 0)); SHOW(fsync(file)); SHOW(pread(file, text, 3, 0)); puts(text);
     fstat(file, &status); SHOW(status.st_size); show_poll("file", file);
-    SHOW(close(file)); SHOW(close(file));
+    SHOW(sendfile(ends[1], file, &(off_t) {-1}, 1));
+    SHOW(close(file)); SHOW(close(file)); SHOW(fpathconf(file, _PC_NAME_MAX));
 }
 
 static int open_file(void) { return open("file", O_RDWR | O_CREAT, 0600); }

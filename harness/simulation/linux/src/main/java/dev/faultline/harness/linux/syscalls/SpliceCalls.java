@@ -53,9 +53,11 @@ final class SpliceCalls implements SyscallHandler {
 
     /** Returns the offset at which a real file is accessed next, or a negated errno. */
     long offset(Call call) throws BadAddressException {
-      return offsetAddress == 0
-          ? call.inject(LSEEK, fd, 0, SEEK_CUR)
-          : Structs.readLong(call, offsetAddress);
+      if (offsetAddress == 0) {
+        return call.inject(LSEEK, fd, 0, SEEK_CUR);
+      }
+      long offset = Structs.readLong(call, offsetAddress);
+      return offset < 0 ? -Errno.EINVAL : offset;
     }
 
     void seek(Call call, long offset) throws BadAddressException {

@@ -20,6 +20,7 @@ import static dev.faultline.harness.linux.abi.SystemCall.MLOCKALL;
 import static dev.faultline.harness.linux.abi.SystemCall.MUNLOCKALL;
 
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.FdInfo;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.SyscallHandler;
@@ -87,7 +88,12 @@ final class SystemInfoCalls implements SyscallHandler {
         }
         call.write(arg1, statfs());
       }
-      case FSTATFS -> call.write(arg1, statfs());
+      case FSTATFS -> {
+        if (FdInfo.of(call, arg0) == null) {
+          return -Errno.EBADF;
+        }
+        call.write(arg1, statfs());
+      }
       case GETCPU -> {
         for (long each : new long[] {arg0, arg1}) {
           if (each != 0) {
