@@ -124,7 +124,8 @@ public final class Cluster implements AutoCloseable {
    *     {@code partition:isolate-leader}; {@code ./faultline list faults} lists them all.
    *     Unspecified details, such as which node to kill, are chosen at random from the seed
    * @return the targeted nodes, with the leader resolved to its node name
-   * @throws IllegalArgumentException if the fault is unknown, or this cluster does not support it
+   * @throws IllegalArgumentException if the fault is unknown, this cluster does not support it, or
+   *     it is {@code corrupt} or {@code upgrade}, which need a whole run
    * @throws IllegalStateException if the fault had no observable effect, so nothing would be tested
    */
   public List<String> inject(String fault) {

@@ -33,6 +33,9 @@ class ClusterIT {
     assertThatThrownBy(() -> cluster.inject("kill:leadr"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("kill:leader");
+    assertThatThrownBy(() -> cluster.inject("corrupt"))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("corrupt cannot be injected");
     assertThatThrownBy(() -> cluster.inject("disconnect"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("cannot");
