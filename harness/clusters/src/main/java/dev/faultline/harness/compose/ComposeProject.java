@@ -76,6 +76,13 @@ public record ComposeProject(
         .orElseThrow(() -> new IllegalArgumentException("there is no service " + container));
   }
 
+  /** Returns the error for a command that would run the services outside Docker. */
+  public static UserError requiresDocker() {
+    return new UserError(
+        "cluster",
+        "Compose services always run in containers (--cluster docker); use 'campaign' instead of 'hunt', or write a system file with 'roles' to simulate them");
+  }
+
   Service service(String container) {
     return Objects.requireNonNull(services.get(container), container);
   }

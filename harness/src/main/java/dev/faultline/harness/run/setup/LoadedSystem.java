@@ -263,9 +263,7 @@ record LoadedSystem(
           "services", "no service under 'clients' is a node; add one to --services");
     }
     if (!known.isEmpty() && cluster.kind() != ClusterKind.DOCKER) {
-      throw new UserError(
-          "cluster",
-          "Compose services always run in containers (--cluster docker); use 'campaign' instead of 'hunt', or write a system file with 'roles' to simulate them");
+      throw ComposeProject.requiresDocker();
     }
   }
 

@@ -3,6 +3,7 @@ package dev.faultline.harness.run.setup;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.NodeProvisioning;
+import dev.faultline.harness.compose.ComposeProject;
 import dev.faultline.harness.simulation.InProcessSimulator;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.programs.ClientHost;
@@ -46,6 +47,9 @@ final class SimulatorChoice {
     Optional<SimulatedSystem> inProcess = inProcess(system);
     if (inProcess.isPresent()) {
       return new InProcessSimulator(inProcess.get(), options);
+    }
+    if (system.has(ComposeProject.class)) {
+      throw ComposeProject.requiresDocker();
     }
     PatchedJvm jvm =
         PatchedJvm.find()

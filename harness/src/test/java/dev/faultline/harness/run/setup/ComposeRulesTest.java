@@ -7,6 +7,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.driver.HttpDriver;
 import dev.faultline.harness.system.model.RoleQueries;
@@ -75,5 +76,14 @@ class ComposeRulesTest {
   void aQueriedServiceMustBeANode() {
     assertThatThrownBy(() -> prepare(FILE + "  run: {services: [app]}"))
         .hasMessageContainingAll("'db', which is not a node", "kill:app");
+  }
+
+  @Test
+  void aRequestForASimulatorNamesTheAlternatives() throws IOException {
+    try (RunSetup setup = prepare(FILE)) {
+      assertThatThrownBy(
+              () -> RunSetup.querySimulator(setup.request().scenario(), Simulator::platform))
+          .hasMessageContainingAll("campaign", "'roles'");
+    }
   }
 }
