@@ -21,11 +21,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Most of the edges are never computed. Given a topological order, a read can violate the axiom
  * only if its key is overwritten between T1 and the reader, and only that stretch of the order is
  * searched for visible writers. The edges found are added and the graph is sorted again, until no
- * read violates the axiom. Every round adds a new edge.
+ * read violates the axiom. Every round adds a new edge. For causal consistency, {@link
+ * VectorClocks} replace most of these searches.
  */
 final class VisibilitySaturation implements Solver {
 
   private static final int NOT_OVERWRITTEN = Integer.MAX_VALUE;
+
+  /**
+   * If a read missed more writes than this, searching its past is likely to be cheaper than testing
+   * each.
+   */
+  private static final int MAX_MISSED_WRITES = 64;
 
   private final CommittedHistory history;
   private final Level level;
@@ -42,6 +49,11 @@ final class VisibilitySaturation implements Solver {
 
   /** For each write, the position of the next transaction that writes its key. */
   private final int[] overwrittenAt;
+
+  /** For each write that is overwritten, the next write of its key. */
+  private final int[] nextWrite;
+
+  private @Nullable VectorClocks clocks;
 
   /** The transactions that are visible to the current reader. */
   private final IntList visible = new IntList();
@@ -70,12 +82,16 @@ final class VisibilitySaturation implements Solver {
     observer = new int[history.size];
     reached = new int[history.size];
     overwrittenAt = new int[history.writer.length];
+    nextWrite = new int[history.writer.length];
     writeReached = new int[history.writer.length];
   }
 
   @Override
   public @Nullable Schedule solve() {
     int[] order = graph.sort();
+    if (order != null && level.reads() == Reads.CAUSAL && level.hasSessionOrder()) {
+      clocks = VectorClocks.of(history, sessionPredecessor, order, deadline);
+    }
     while (order != null && level.reads() != Reads.COMMITTED) {
       int before = addedEdges;
       rounds++;
@@ -106,6 +122,7 @@ final class VisibilitySaturation implements Solver {
       position[t] = index;
       for (int write = history.firstWrite[t]; write < history.firstWrite[t + 1]; write++) {
         overwrittenAt[latest[history.key[write]]] = index;
+        nextWrite[latest[history.key[write]]] = write;
         latest[history.key[write]] = write;
       }
     }
@@ -120,7 +137,7 @@ final class VisibilitySaturation implements Solver {
     for (int read = history.firstRead[reader]; read < history.firstRead[reader + 1]; read++) {
       from = Math.min(from, overwrittenAt[history.source[read]]);
     }
-    if (from == position[reader]) {
+    if (from == position[reader] || (clocks != null && examineWithClocks(reader, clocks))) {
       return true;
     }
     startSearch();
@@ -149,6 +166,30 @@ final class VisibilitySaturation implements Solver {
           return false;
         }
         requireOrder(other, history.writer[source], reader);
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Adds the same edges as {@link #examine}. Returns false if that method has to search after all.
+   */
+  private boolean examineWithClocks(int reader, VectorClocks causalOrder) {
+    deadline.check();
+    for (int read = history.firstRead[reader]; read < history.firstRead[reader + 1]; read++) {
+      int source = history.source[read];
+      int missed = 0;
+      for (int write = source; overwrittenAt[write] < position[reader]; write = nextWrite[write]) {
+        int other = history.writer[nextWrite[write]];
+        boolean isVisible =
+            causalOrder.isVisible(other, reader)
+                && !history.scans.mayBeStale(history.readOperation[read]);
+        if (++missed > MAX_MISSED_WRITES || (isVisible && history.isInitial(source))) {
+          return false;
+        }
+        if (isVisible) {
+          requireOrder(other, history.writer[source], reader);
+        }
       }
     }
     return true;
