@@ -1,7 +1,5 @@
 package dev.faultline.checkers;
 
-import java.util.Locale;
-
 /**
  * Formats a count with a singular or plural noun: {@code 1 operation}, {@code 3,644 operations}.
  */
@@ -21,6 +19,12 @@ public final class Plurals {
    * Formats {@code count} followed by {@code singular} if it is 1, and by {@code plural} otherwise.
    */
   public static String of(long count, String singular, String plural) {
-    return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? singular : plural);
+    // String.format would load locale data, which is a noticeable part of a short command.
+    StringBuilder text = new StringBuilder().append(count);
+    int firstDigit = count < 0 ? 1 : 0;
+    for (int comma = text.length() - 3; comma > firstDigit; comma -= 3) {
+      text.insert(comma, ',');
+    }
+    return text.append(' ').append(count == 1 ? singular : plural).toString();
   }
 }

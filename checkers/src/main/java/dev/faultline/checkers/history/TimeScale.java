@@ -40,8 +40,6 @@ record TimeScale(long origin, long toNanos) {
   private static final long MILLI_NANOS = 1_000_000L;
   private static final long MICRO_NANOS = 1_000L;
 
-  private static final BigDecimal MAX_UNIX_SECONDS_DECIMAL = BigDecimal.valueOf(MAX_UNIX_SECONDS);
-
   private static final Pattern NUMBER = Pattern.compile("(0|[1-9]\\d{0,18})(\\.\\d+)?");
   private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:");
   private static final DateTimeFormatter ISO =
@@ -105,7 +103,8 @@ record TimeScale(long origin, long toNanos) {
   }
 
   private static long ofSeconds(BigDecimal number) {
-    long unit = number.compareTo(MAX_UNIX_SECONDS_DECIMAL) < 0 ? SECOND_NANOS : MILLI_NANOS;
+    long unit =
+        number.compareTo(BigDecimal.valueOf(MAX_UNIX_SECONDS)) < 0 ? SECOND_NANOS : MILLI_NANOS;
     return number.multiply(BigDecimal.valueOf(unit)).longValue();
   }
 

@@ -59,6 +59,7 @@ import picocli.CommandLine.Parameters;
 final class CheckCommand extends FaultlineCommand {
 
   private static final String AUTOMATIC = "auto";
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
   @Parameters(
       arity = "1..*",
@@ -103,7 +104,7 @@ final class CheckCommand extends FaultlineCommand {
       paramLabel = "TIME",
       description =
           "Time limit for reading and checking each file. If it is exceeded, the verdict is UNKNOWN. Default: 60s.")
-  String timeout = "60s";
+  @Nullable String timeout;
 
   @Option(
       names = "--memory",
@@ -222,7 +223,7 @@ final class CheckCommand extends FaultlineCommand {
             ? Budget.standard().memoryBytes()
             : HistoryReadingOptions.parseBytes("--memory", memory);
     try {
-      Duration time = HumanDuration.parse(timeout);
+      Duration time = timeout == null ? DEFAULT_TIMEOUT : HumanDuration.parse(timeout);
       return new Budget(time, bytes);
     } catch (PlanException e) {
       throw new UserError("--check-time", e.messageWithRemedy());

@@ -78,6 +78,9 @@ record CheckScreen(PrintWriter out, int width) {
     }
     showOrders(result, checked.history());
     List<Finding> violations = result.violations();
+    if (violations.isEmpty()) {
+      return;
+    }
     if (checked.history() != null) {
       showKeys(summary, violations, checked.history());
     } else {

@@ -10,6 +10,7 @@ import dev.faultline.results.text.ShellCommand;
 import dev.faultline.results.text.TerminalWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -98,7 +99,12 @@ public final class Main {
       PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
       System.setOut(TerminalWriter.filter(System.out)); // For logging, drivers and libraries.
       System.setErr(TerminalWriter.filter(System.err));
-      System.exit(PatchedJvmCommand.exitStatus(executeCatchingErrors(out, err, args)));
+      int status = PatchedJvmCommand.exitStatus(executeCatchingErrors(out, err, args));
+      if (checksOnlyRegularFiles(args)) {
+        // System.exit opens every jar in search of a logger, which takes a fifth of a short check.
+        Runtime.getRuntime().halt(status);
+      }
+      System.exit(status);
     } catch (Throwable e) {
       try {
         System.err.println(e);
@@ -154,6 +160,16 @@ public final class Main {
    */
   private static boolean isCheck(String... args) {
     return args.length > 0 && args[0].equals("check");
+  }
+
+  /**
+   * Returns whether the command is a check without plugins or temporary files, which needs no
+   * shutdown hooks.
+   */
+  private static boolean checksOnlyRegularFiles(String... args) {
+    CheckCommand parsed =
+        isCheck(args) ? CheckShortcut.parse(List.of(args).subList(1, args.length)) : null;
+    return parsed != null && parsed.files.stream().allMatch(Files::isRegularFile);
   }
 
   private static int check(PrintWriter out, PrintWriter err, String... args) {
