@@ -45,7 +45,7 @@ public final class EventSyntax {
     if (!(value instanceof Json.Array(List<Json> operations))
         || operations.isEmpty()
         || !(operations.getFirst() instanceof Json.Array)
-        || operations.stream().noneMatch(EventSyntax::isShortRead)
+        || !hasShortRead(operations)
         || !operations.stream().allMatch(Json.Array.class::isInstance)) {
       return value;
     }
@@ -58,6 +58,15 @@ public final class EventSyntax {
                   : each;
             })
             .toList());
+  }
+
+  private static boolean hasShortRead(List<Json> operations) {
+    for (int i = 0; i < operations.size(); i++) {
+      if (isShortRead(operations.get(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean isShortRead(Json operation) {

@@ -25,6 +25,7 @@ import dev.faultline.checkers.history.StructuredValues;
 import dev.faultline.checkers.history.Synonyms;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.kafka.KafkaChecker;
 import dev.faultline.checkers.recognition.Candidate.Linearizable;
 import dev.faultline.checkers.recognition.Candidate.Transactional;
@@ -138,6 +139,14 @@ public final class Recogniser {
 
   /** Returns the kind of transactions in {@code history}, or empty if it has other operations. */
   public static Optional<Workload> workloadOf(History history) {
+    if (!history.hasRealTimeOrder()) {
+      // Formats of sessions have one kind of transaction, so a write of a register decides.
+      for (int i = 0; i < history.size(); i++) {
+        if (Members.elements(history.value(i)).stream().anyMatch(Recogniser::isRegisterWrite)) {
+          return Optional.of(Workload.WR);
+        }
+      }
+    }
     Recogniser recogniser = of(history);
     MicroOperationNames microOperations = recogniser.microOperations;
     if (!recogniser.hasOnlyTransactions()) {
@@ -147,6 +156,10 @@ public final class Recogniser {
       return Optional.of(Workload.APPEND);
     }
     return microOperations.areRegisterOperations() ? Optional.of(Workload.WR) : Optional.empty();
+  }
+
+  private static boolean isRegisterWrite(Json microOperation) {
+    return Members.elements(microOperation).indexOf(Json.of("w")) == 0;
   }
 
   private static Recogniser of(History history) {

@@ -58,7 +58,7 @@ final class ReadAnomalies {
   void find(IntPredicate excluded) {
     transactions.forEachRead(read -> {
       int t = transactions.transactionOf(read);
-      if (!excluded.test(transactions.key(read))) {
+      if (!excluded.test(transactions.key(read)) && !readsInstalledRegister(read)) {
         checkAbortedRead(t, read);
         checkGarbageRead(t, read);
         checkIntermediateRead(t, read);
@@ -70,7 +70,7 @@ final class ReadAnomalies {
             transactions.key(read),
             key -> "one scan of T1 returned " + key + " twice",
             t);
-      } else if (contradictsEarlierOperations(t, read)) {
+      } else if (transactions.sharesKey(read) && contradictsEarlierOperations(t, read)) {
         boolean isChanged = isWritten(transactions.firstOperation(t), read, read);
         anomalies.add(
             Anomaly.INTERNAL,
@@ -84,7 +84,9 @@ final class ReadAnomalies {
                         isChanged ? byWorkload(" and appends", " and writes") : ""),
             t);
       }
-      checkFutureRead(t, read);
+      if (transactions.sharesKey(read)) {
+        checkFutureRead(t, read);
+      }
     });
     for (int op = 0; op < transactions.operationCount(); op++) {
       if (transactions.isAmbiguousRead(op)) {
@@ -92,6 +94,13 @@ final class ReadAnomalies {
       }
     }
     transactions.scans.reads().stream().filter(transactions::isRead).forEach(this::checkScannedRow);
+  }
+
+  private boolean readsInstalledRegister(int read) {
+    int version = transactions.value(read);
+    return transactions.workload == Workload.WR
+        && versions.isCommitted(version)
+        && !versions.isIntermediate(version);
   }
 
   private void checkScannedRow(int read) {
@@ -247,7 +256,7 @@ final class ReadAnomalies {
   void findLostUpdates() {
     int[] firstUpdater = new int[versions.count()];
     Arrays.fill(firstUpdater, NONE);
-    transactions.forEachRead(read -> {
+    transactions.forEachReadOfSharedKey(read -> {
       int t = transactions.transactionOf(read);
       int seen = transactions.versionRead(read);
       if (!transactions.isFirstAccess(read)
@@ -279,7 +288,7 @@ final class ReadAnomalies {
    * <p>If the version order is known, the dependency graph already contains this cycle.
    */
   void findNonRepeatableReads() {
-    transactions.forEachRead(read -> {
+    transactions.forEachReadOfSharedKey(read -> {
       int t = transactions.transactionOf(read);
       int before = read - 1;
       while (before >= transactions.firstOperation(t)

@@ -5,16 +5,13 @@ import dev.faultline.checkers.transactions.VersionGraph.Edge;
 import dev.faultline.checkers.transactions.graph.Deadline.OutOfTimeException;
 import dev.faultline.checkers.transactions.graph.Dependency;
 import dev.faultline.checkers.transactions.graph.DependencyGraph;
+import dev.faultline.checkers.transactions.graph.IntList;
 import dev.faultline.checkers.transactions.models.Anomaly;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.EnumSet;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -29,6 +26,8 @@ import java.util.function.IntFunction;
  * has been refuted.
  */
 final class RegisterOrders implements VersionOrder {
+
+  private static final int[] NO_VERSIONS = {};
 
   private final Transactions transactions;
   private final VersionTable versions;
@@ -65,25 +64,33 @@ final class RegisterOrders implements VersionOrder {
     }
     knownOrder = new VersionGraph(versions.count(), withoutRedundantInitialEdges(steps));
     next = new int[versions.count()][];
-    Arrays.setAll(next, this::nextInstalled);
+    int[] reachedFrom = new int[versions.count()];
+    Arrays.fill(reachedFrom, -1);
+    Arrays.setAll(next, version -> nextInstalled(version, reachedFrom));
   }
 
-  /** Returns the first installed version on each path from {@code version} in the known order. */
-  private int[] nextInstalled(int version) {
-    Set<Integer> installed = new LinkedHashSet<>();
-    Set<Integer> visited = new HashSet<>();
-    Deque<Integer> queue = new ArrayDeque<>(List.of(version));
-    while (!queue.isEmpty()) {
-      for (Edge step : knownOrder.edgesFrom(queue.remove())) {
+  /**
+   * Returns the first installed version on each path from {@code version} in the known order.
+   *
+   * @param reachedFrom for each version, the start of the last search that reached it
+   */
+  private int[] nextInstalled(int version, int[] reachedFrom) {
+    if (!knownOrder.hasEdgesFrom(version)) {
+      return NO_VERSIONS;
+    }
+    IntList installed = new IntList();
+    IntList queue = new IntList();
+    queue.add(version);
+    for (int head = 0; head < queue.size(); head++) {
+      for (Edge step : knownOrder.edgesFrom(queue.get(head))) {
         int after = step.after();
-        if (isInstalled(after)) {
-          installed.add(after);
-        } else if (visited.add(after)) {
-          queue.add(after);
+        if (reachedFrom[after] != version) {
+          reachedFrom[after] = version;
+          (isInstalled(after) ? installed : queue).add(after);
         }
       }
     }
-    return installed.stream().mapToInt(Integer::intValue).toArray();
+    return installed.toArray();
   }
 
   @Override
@@ -162,6 +169,9 @@ final class RegisterOrders implements VersionOrder {
     steps.stream()
         .filter(step -> !versions.isInitial(step.before()))
         .forEach(step -> preceded.set(step.after()));
+    if (preceded.isEmpty()) {
+      return steps;
+    }
     return steps.stream()
         .filter(step -> !versions.isInitial(step.before()) || !preceded.get(step.after()))
         .toList();

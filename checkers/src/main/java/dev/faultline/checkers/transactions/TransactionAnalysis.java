@@ -265,9 +265,7 @@ final class TransactionAnalysis {
   private VersionOrder inferVersionOrder(
       @Nullable ListOrders lists, Set<VersionSource> assumed, Revisions revisions) {
     return new RegisterOrders(
-        new VersionEdges(transactions, Access.byKey(transactions), lists, revisions, deadline),
-        assumed,
-        collector);
+        new VersionEdges(transactions, lists, revisions, deadline), assumed, collector);
   }
 
   /**

@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +76,11 @@ final class Transactions {
   private final IntList values = new IntList();
   private final IntList lengths = new IntList();
 
+  /** The latest micro-operation on each key, or -1. */
+  private final IntList latestByKey = new IntList();
+
+  private final BitSet sharedKeys = new BitSet();
+
   /**
    * The revision reported for each micro-operation, or 0 if none. The array may be shorter than the
    * other columns.
@@ -101,7 +106,7 @@ final class Transactions {
   /** Adds a transaction. The micro-operations added next belong to it. */
   void begin(Transaction transaction) {
     all.add(transaction);
-    hasTimes |= transaction.completionNanos() > 0;
+    hasTimes |= transaction.completionNanos() >= TimeUnit.MILLISECONDS.toNanos(1);
     firstOperations.add(keys.size());
   }
 
@@ -111,7 +116,7 @@ final class Transactions {
   }
 
   void addWrite(int key, int version) {
-    for (int before = firstOperations.get(count() - 1); before < keys.size(); before++) {
+    for (int before = latestOperation(key); before >= firstOperations.last(); before--) {
       if (isWrite(before) && key(before) == key) {
         versions.markIntermediate(before, value(before));
       }
@@ -177,7 +182,20 @@ final class Transactions {
     }
   }
 
+  private int latestOperation(int key) {
+    while (latestByKey.size() <= key) {
+      latestByKey.add(-1);
+    }
+    return latestByKey.get(key);
+  }
+
   private void add(int key, int value, int length) {
+    int previous = latestOperation(key);
+    if (previous >= firstOperations.last()) {
+      sharedKeys.set(previous);
+      sharedKeys.set(keys.size());
+    }
+    latestByKey.set(key, keys.size());
     transactionByOperation.add(count() - 1);
     keys.add(key);
     values.add(value);
@@ -243,16 +261,33 @@ final class Transactions {
     if (isOmittedByScan(operation)) {
       return false;
     }
-    int before = firstOperation(transactionOf(operation));
+    int before = sharesKey(operation) ? firstOperation(transactionOf(operation)) : operation;
     while (key(before) != key(operation) || isOmittedByScan(before)) {
       before++;
     }
     return before == operation;
   }
 
+  /**
+   * Returns whether another micro-operation of the same transaction has the key of {@code
+   * operation}.
+   */
+  boolean sharesKey(int operation) {
+    return sharedKeys.get(operation);
+  }
+
+  /** Visits the reads that {@linkplain #sharesKey share their key}. */
+  void forEachReadOfSharedKey(IntConsumer visitor) {
+    sharedKeys.stream().filter(this::isRead).forEach(visitor);
+  }
+
   /** Visits the reads of committed transactions, the only reads whose results are known. */
   void forEachRead(IntConsumer visitor) {
-    IntStream.range(0, operationCount()).filter(this::isRead).forEach(visitor);
+    for (int op = 0; op < operationCount(); op++) {
+      if (isRead(op)) {
+        visitor.accept(op);
+      }
+    }
   }
 
   boolean isWrite(int operation) {
@@ -327,6 +362,7 @@ final class Transactions {
     return operation < revisions.length ? revisions[operation] : 0;
   }
 
+  /** Returns whether any time would not be displayed as 0, as those of a logical clock are. */
   boolean hasTimes() {
     return hasTimes;
   }

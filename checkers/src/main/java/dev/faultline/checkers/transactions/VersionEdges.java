@@ -12,44 +12,96 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the edges (steps) of the registers' version order from each source. */
-record VersionEdges(
-    Transactions transactions,
-    List<List<Access>> accesses,
-    @Nullable ListOrders lists,
-    Revisions revisions,
-    Deadline deadline) {
+final class VersionEdges {
+
+  private final Transactions transactions;
+  private final @Nullable ListOrders lists;
+  private final Revisions revisions;
+  private final Deadline deadline;
+
+  /**
+   * Computed on first use, because most valid histories need only the edges from the initial state.
+   */
+  private @Nullable List<List<Access>> accessesByKey;
+
+  VersionEdges(
+      Transactions transactions,
+      @Nullable ListOrders lists,
+      Revisions revisions,
+      Deadline deadline) {
+    this.transactions = transactions;
+    this.lists = lists;
+    this.revisions = revisions;
+    this.deadline = deadline;
+  }
+
+  Transactions transactions() {
+    return transactions;
+  }
+
+  Revisions revisions() {
+    return revisions;
+  }
+
+  Deadline deadline() {
+    return deadline;
+  }
+
+  private List<Access> accesses(int key) {
+    if (accessesByKey == null) {
+      accessesByKey = Access.byKey(transactions);
+    }
+    return accessesByKey.get(key);
+  }
 
   List<Edge> of(VersionSource source) {
     List<Edge> edges = new ArrayList<>();
-    for (int key = 0; key < accesses.size(); key++) {
-      if (lists == null || !lists.isUnreliable(key)) {
-        add(source, key, edges);
+    switch (source) {
+      case INITIAL_STATE -> afterInitialState(edges);
+      case MOD_REVISIONS -> forEachKey(key -> byRevision(key, edges));
+      case LISTS -> {
+        ListOrders orders = lists;
+        if (orders != null) {
+          forEachKey(key -> byList(orders, key, edges));
+        }
       }
+      case WFR_KEYS -> forEachKey(key -> writesFollowReads(key, edges));
+      case SEQUENTIAL_KEYS -> forEachKey(key -> sequential(key, edges));
+      case LINEARIZABLE_KEYS -> forEachKey(key -> linearizable(key, edges));
     }
     return edges;
   }
 
-  private void add(VersionSource source, int key, List<Edge> edges) {
-    switch (source) {
-      case INITIAL_STATE -> {
-        for (int version : versions(key)) {
-          add(edges, transactions.versions.initial(key), version, source);
-        }
+  private void forEachKey(IntConsumer action) {
+    IntStream.range(0, transactions.versions.keyCount()).filter(this::isReliable).forEach(action);
+  }
+
+  private boolean isReliable(int key) {
+    return lists == null || !lists.isUnreliable(key);
+  }
+
+  /** Orders each version that was read or written externally after the initial state of its key. */
+  private void afterInitialState(List<Edge> edges) {
+    VersionTable versions = transactions.versions;
+    boolean[] isRead = new boolean[versions.count()];
+    transactions.forEachRead(
+        read -> isRead[transactions.versionRead(read)] |= transactions.isFirstAccess(read));
+    for (int version = 0; version < isRead.length; version++) {
+      int key = versions.keyOf(version);
+      boolean isExternal =
+          isRead[version]
+              ? !versions.isAmbiguous(version)
+              : versions.isCommitted(version) && !versions.isIntermediate(version);
+      if (isExternal && isReliable(key)) {
+        add(edges, versions.initial(key), version, VersionSource.INITIAL_STATE);
       }
-      case MOD_REVISIONS -> byRevision(key, edges);
-      case LISTS -> {
-        if (lists != null) {
-          byList(lists, key, edges);
-        }
-      }
-      case WFR_KEYS -> writesFollowReads(key, edges);
-      case SEQUENTIAL_KEYS -> sequential(key, edges);
-      case LINEARIZABLE_KEYS -> linearizable(key, edges);
     }
   }
 
@@ -71,7 +123,7 @@ record VersionEdges(
    */
   private Stream<Access> writerOrReader(int version) {
     VersionTable versions = transactions.versions;
-    List<Access> all = accesses.get(versions.keyOf(version));
+    List<Access> all = accesses(versions.keyOf(version));
     return Stream.concat(
             all.stream().filter(access -> access.written() == version),
             all.stream().filter(access -> access.read() == version))
@@ -84,7 +136,7 @@ record VersionEdges(
    */
   private int[] versions(int key) {
     IntList all = new IntList();
-    for (Access access : accesses.get(key)) {
+    for (Access access : accesses(key)) {
       all.add(access.read());
       all.add(access.written());
     }
@@ -187,7 +239,7 @@ record VersionEdges(
    * version.
    */
   private List<Access> knownAccesses(int key) {
-    return accesses.get(key).stream()
+    return accesses(key).stream()
         .filter(access -> transaction(access).isOk() && !access.isUnknown())
         .toList();
   }

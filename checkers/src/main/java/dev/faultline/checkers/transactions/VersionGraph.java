@@ -64,6 +64,10 @@ final class VersionGraph {
     return edges;
   }
 
+  boolean hasEdgesFrom(int version) {
+    return starts[version] < starts[version + 1];
+  }
+
   List<Edge> edgesFrom(int version) {
     return edges.subList(starts[version], starts[version + 1]);
   }

@@ -147,9 +147,29 @@ public final class DependencyGraph {
       }
     }
 
+    /**
+     * Sorts the edges by the node that starts at bit {@code shift}, with a stable counting sort.
+     */
+    private void sortEdgesBy(int shift) {
+      int mask = (1 << NODE_BITS) - 1;
+      int[] offsets = new int[nodes + 1];
+      for (int i = 0; i < size; i++) {
+        offsets[((int) (edges[i] >>> shift) & mask) + 1]++;
+      }
+      for (int node = 0; node < nodes; node++) {
+        offsets[node + 1] += offsets[node];
+      }
+      long[] sorted = new long[edges.length];
+      for (int i = 0; i < size; i++) {
+        sorted[offsets[(int) (edges[i] >>> shift) & mask]++] = edges[i];
+      }
+      edges = sorted;
+    }
+
     /** Returns the graph of the edges added. */
     public DependencyGraph build() {
-      Arrays.sort(edges, 0, size);
+      sortEdgesBy(KIND_BITS);
+      sortEdgesBy(KIND_BITS + NODE_BITS);
       int[] starts = new int[nodes + 1];
       int[] targets = new int[size];
       byte[] kinds = new byte[size];
