@@ -38,6 +38,7 @@ int main(int count, char **words) {
         memcpy(mmap(0, 4096, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), "\x48\x0f\xc7\xf0\xc3", 5);
     struct sockaddr_in address = {AF_INET, htons(8080)};
     int listener = socket(AF_INET, SOCK_STREAM, 0);
+    setsockopt(listener, SOL_SOCKET, SO_KEEPALIVE, &(int) {1}, sizeof(int));
     if (bind(listener, (void *) &address, sizeof address) || listen(listener, 64)) return perror("bind"), 1;
     for (;;) serve(accept(listener, 0, 0));
 }

@@ -84,6 +84,14 @@ class SimulatedLinuxIT {
   }
 
   @Test
+  void aViolationNamesWhatTheSimulatorIgnored() throws IOException {
+    String warning = "the simulator ignored SO_KEEPALIVE";
+
+    assertThat(ended.screen()).containsIgnoringWhitespaces(warning);
+    assertThat(Reanalysis.of(run).results()).anyMatch(result -> result.summary().equals(warning));
+  }
+
+  @Test
   void aFailedRunKeepsItsData() {
     assertThat(run.resolve("data/n1/k0")).isNotEmptyFile();
   }
