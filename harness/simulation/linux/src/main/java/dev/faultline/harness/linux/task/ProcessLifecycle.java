@@ -4,8 +4,6 @@ import static dev.faultline.harness.linux.abi.Ptrace.RIP;
 import static dev.faultline.harness.linux.abi.Signal.SIGKILL;
 import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
 import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.fs.FdTable;
@@ -18,7 +16,6 @@ import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.Tracee;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,20 +44,6 @@ public final class ProcessLifecycle {
     this.signals = new Signals(kernel, libc);
     this.page = page;
     this.execSetup = new ExecSetup(page);
-  }
-
-  /**
-   * Pins the calling thread, and the programs that it starts later, to its current CPU. Only one of
-   * them runs at a time, and a context switch on one CPU is cheaper than a wakeup across two.
-   */
-  void pinToCurrentCpu() {
-    MemorySegment buffer = libc.arena().allocate(Long.BYTES);
-    libc.call(SystemCall.GETCPU, buffer.address(), 0, 0);
-    int cpu = buffer.get(JAVA_INT, 0);
-    if (cpu < Long.SIZE) {
-      buffer.set(JAVA_LONG, 0, 1L << cpu);
-      libc.call(SystemCall.SCHED_SETAFFINITY, 0, Long.BYTES, buffer.address());
-    }
   }
 
   public Signals signals() {

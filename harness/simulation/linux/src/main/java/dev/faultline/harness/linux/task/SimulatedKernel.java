@@ -1,6 +1,7 @@
 package dev.faultline.harness.linux.task;
 
 import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.trace.CLibrary;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.TracerThread;
 import dev.faultline.harness.loop.VirtualScheduler;
@@ -39,6 +40,7 @@ public final class SimulatedKernel implements AutoCloseable {
   private final CallEvents events;
   private final SharedPage page;
   private final BusyLoopWatchdog watchdog = new BusyLoopWatchdog();
+  private final CpuReservation cpu = new CpuReservation(new CLibrary());
   private final TracerThread tracerThread = new TracerThread(watchdog::usedNanos);
   private final CallSiteMonitor calls;
   private final ProcessLifecycle lifecycle;
@@ -73,7 +75,7 @@ public final class SimulatedKernel implements AutoCloseable {
     this.events = new CallEvents(watch, scheduler::nowNanos);
     this.page = SharedPage.create(folder);
     this.lifecycle = new ProcessLifecycle(this, page, calls);
-    tracerThread.run(lifecycle::pinToCurrentCpu);
+    tracerThread.run(cpu::pin);
     this.futexes = new Futexes(scheduler::nowNanos);
   }
 
@@ -326,6 +328,7 @@ public final class SimulatedKernel implements AutoCloseable {
 
     watchdog.close();
     tracerThread.close();
+    cpu.release();
     page.close();
   }
 }
