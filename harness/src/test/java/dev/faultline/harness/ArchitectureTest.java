@@ -138,7 +138,7 @@ class ArchitectureTest {
       nameMatching(
               ".*\\.(process\\.(NodeProcess|LocalCommandRunner|BackgroundCommand|ProcessTree)"
                   + "|ssh\\.(SshCommand|SshHost|HostFiles)"
-                  + "|cli\\.PatchedJvmCommand|run\\.PatchedJvmRun)")
+                  + "|cli\\.PatchedJvmCommand|run\\.worker\\.WorkerProcess)")
           .forSubtype();
 
   @ArchTest

@@ -5,7 +5,7 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.util.DefaultJoranConfigurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import dev.faultline.harness.cli.HarnessLogging;
+import dev.faultline.harness.run.HarnessLogging;
 
 /**
  * The default logging configuration for projects that do not configure Logback: errors only, unless

@@ -3,8 +3,10 @@ package dev.faultline.harness.campaign;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunSeries;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.events.RunListener;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunSetup;
@@ -27,8 +29,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,8 +53,12 @@ public final class CampaignRunner {
   private final Set<String> fixedSeeds;
   private final Listener listener;
   private final int parallelism;
+  private final Workers workers;
   private final RunSeries series = new RunSeries();
   private Campaign campaign;
+
+  /** The time that further workers have saved, which does not count against the time limit. */
+  private long savedNanos;
 
   public interface Listener {
 
@@ -59,8 +67,9 @@ public final class CampaignRunner {
      *
      * @param number the run's position, starting at 1
      * @param total the number of runs in this shard of the campaign
+     * @param mayOverlap whether other runs may execute at the same time
      */
-    default RunListener runStarted(int number, int total, CampaignCell cell) {
+    default RunListener runStarted(int number, int total, CampaignCell cell, boolean mayOverlap) {
       return RunListener.SILENT;
     }
 
@@ -79,13 +88,17 @@ public final class CampaignRunner {
    * @param campaign the campaign to execute; runs that already have an outcome are skipped
    * @param fixedSeeds the names of the cells whose seeds must not be replaced
    * @param parallelism the number of runs to execute in parallel
+   * @param workers execute the simulated runs, of which more may overlap if no real run is in
+   *     progress
    */
   public CampaignRunner(
       Campaign campaign,
       Set<String> fixedSeeds,
       CampaignDirectory directory,
       Listener listener,
-      int parallelism) {
+      int parallelism,
+      Workers workers) {
+    this.workers = workers;
     this.fixedSeeds = fixedSeeds;
     this.campaign = campaign;
     this.parallelism = parallelism;
@@ -104,7 +117,8 @@ public final class CampaignRunner {
   public Campaign execute() throws IOException, EnvironmentException {
     campaign = campaign.endedAt(null);
     campaign.write(directory.json());
-    series.executeAll(parallelism, parallelism, new CellQueue(campaign.shardCells()));
+    int threads = Math.max(parallelism, workers.maxParallelism());
+    series.executeAll(threads, threads, new CellQueue(campaign.shardCells()));
     if (!series.isInterrupted()) {
       campaign = campaign.endedAt(Instant.now());
       campaign.write(directory.json());
@@ -122,6 +136,9 @@ public final class CampaignRunner {
 
     private final List<CampaignCell> cells;
     private final Set<String> startedCells = new HashSet<>();
+    private final Deque<CampaignCell> running = new ArrayDeque<>();
+    private final long startNanos = System.nanoTime();
+    private long totalRunNanos;
     private int cursor = -1;
 
     CellQueue(List<CampaignCell> cells) {
@@ -139,19 +156,47 @@ public final class CampaignRunner {
     @Override
     public Optional<Callable<Optional<CampaignCell>>> next() {
       for (int tried = 0; tried < cells.size(); tried++) {
-        cursor = (cursor + 1) % cells.size();
-        CampaignCell cell = cells.get(cursor);
+        int index = (cursor + 1 + tried) % cells.size();
+        CampaignCell cell = cells.get(index);
         if (!startedCells.contains(cell.name()) && fitsTimeLimit(cell)) {
+          int maxRuns = maxOverlap(cell);
+          if (running.size() >= maxRuns) {
+            return Optional.empty();
+          }
+          cursor = index;
+          running.add(cell);
           startedCells.add(cell.name());
-          RunListener runListener = listener.runStarted(cursor + 1, cells.size(), cell);
+          RunListener runListener =
+              listener.runStarted(cursor + 1, cells.size(), cell, maxRuns > 1);
           return Optional.of(() -> runUntilConclusive(cell, runListener));
         }
       }
       return Optional.empty();
     }
 
+    /** Real runs are sensitive to load, so only the user can make them overlap with others. */
+    private int maxOverlap(CampaignCell next) {
+      if (!isSimulated(next) || !running.stream().allMatch(CellQueue::isSimulated)) {
+        return parallelism;
+      }
+      if (running.isEmpty()) {
+        workers.expect(
+            cells.stream()
+                .filter(cell -> isSimulated(cell) && !startedCells.contains(cell.name()))
+                .count());
+      }
+      return Math.max(parallelism, workers.parallelism());
+    }
+
+    private static boolean isSimulated(CampaignCell cell) {
+      return cell.cluster().equals(ClusterKind.SIMULATED.label());
+    }
+
     @Override
     public void accept(CampaignCell ended) throws IOException {
+      running.remove();
+      totalRunNanos += ended.attempts().stream().mapToLong(RunOutcome::durationNanos).sum();
+      savedNanos = Math.max(0, totalRunNanos - (System.nanoTime() - startNanos) * parallelism);
       campaign = campaign.with(ended);
       campaign.write(directory.json());
       listener.runEnded(ended, campaign);
@@ -182,7 +227,8 @@ public final class CampaignRunner {
     }
     double slowness =
         expectedOnSameCluster == 0 ? 1 : (double) spentOnSameCluster / expectedOnSameCluster;
-    return spent == 0 || spent + cell.expectedNanos() * slowness <= (double) budget * parallelism;
+    return spent == 0
+        || spent - savedNanos + cell.expectedNanos() * slowness <= (double) budget * parallelism;
   }
 
   /**
@@ -218,7 +264,7 @@ public final class CampaignRunner {
       if (series.isInterrupted()) {
         return Optional.empty();
       }
-      RunReport report = series.execute(new Run(setup.request(), runListener));
+      RunReport report = series.execute(new Run(setup.request(), runListener), workers);
       return report.exitCode() == ExitCode.INTERRUPTED
           ? Optional.empty()
           : Optional.of(

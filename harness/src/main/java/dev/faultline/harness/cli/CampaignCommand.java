@@ -12,9 +12,11 @@ import dev.faultline.harness.campaign.CampaignTime;
 import dev.faultline.harness.campaign.Resumption;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.run.OutputDirectoryException;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.report.RunMetadata;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.campaign.Campaign;
@@ -94,8 +96,8 @@ final class CampaignCommand extends FaultlineCommand {
       names = "--threads",
       paramLabel = "N",
       description =
-          "Number of runs in parallel. Each needs two idle cores, or one if simulated. Default: 1.")
-  int parallelism = 1;
+          "Number of runs in parallel. Each needs two idle cores, or one if simulated. Default: 1, or up to one per core for simulated runs.")
+  @Nullable Integer threads;
 
   @Mixin ShardOptions shard = new ShardOptions();
 
@@ -128,8 +130,8 @@ final class CampaignCommand extends FaultlineCommand {
     }
     RunOutput screen = new RunOutput(err(), progress);
     output.check(this);
-    if (parallelism < 1) {
-      throw usageError("--threads must be at least 1, not " + parallelism);
+    if (parallelism() < 1) {
+      throw usageError("--threads must be at least 1, not " + parallelism());
     }
     if (output.against != null && !Files.exists(output.against)) {
       throw usageError("--against: " + output.against + " does not exist");
@@ -174,11 +176,15 @@ final class CampaignCommand extends FaultlineCommand {
                 new EnvironmentException(
                     "the campaign in " + directory.path() + " is still running",
                     "Wait for it to finish, or omit --resume to start another one."))) {
-      CampaignProgress display = new CampaignProgress(screen, directory, earlier, parallelism > 1);
+      CampaignProgress display = new CampaignProgress(screen, directory, earlier);
       display.campaignStarted(campaign);
+      Workers workers =
+          new Workers(Optional.ofNullable(threads), PatchedJvm.Compilers.FIRST, screen::note);
       CampaignRunner runner =
-          new CampaignRunner(campaign, plan.fixedSeeds(), directory, display, parallelism);
-      try (GracefulExit unused2 = new GracefulExit(runner::interrupt)) {
+          new CampaignRunner(
+              campaign, plan.fixedSeeds(), directory, display, parallelism(), workers);
+      try (GracefulExit unused2 = new GracefulExit(runner::interrupt);
+          workers) {
         Campaign ended = runner.execute();
         CampaignComparison comparison =
             new CampaignComparison(new StoredCampaign(directory, ended), earlier);
@@ -231,11 +237,10 @@ final class CampaignCommand extends FaultlineCommand {
       budget = Optional.of(maxDuration);
       cells =
           CampaignTime.shortenToFit(
-              cells, maxDuration.multipliedBy((long) selectedShard.shardCount() * parallelism));
+              cells, maxDuration.multipliedBy((long) selectedShard.shardCount() * parallelism()));
     }
     Duration needed =
-        CampaignTime.estimateFirstRound(cells)
-            .dividedBy((long) selectedShard.shardCount() * parallelism);
+        CampaignTime.estimateFirstRound(cells).dividedBy((long) selectedShard.shardCount() * parallelism());
     if (budget.filter(limit -> limit.compareTo(needed) < 0).isPresent()) {
       screen.note(
           "one run of each configuration takes about %s, more than the time limit; the campaign cannot pass unless all of them run"
@@ -263,5 +268,10 @@ final class CampaignCommand extends FaultlineCommand {
     } catch (IOException e) {
       throw new OutputDirectoryException("campaign", output.out, e);
     }
+  }
+
+  /** Returns the parallelism for which runs are planned. It must not depend on the machine. */
+  private int parallelism() {
+    return threads == null ? 1 : threads;
   }
 }

@@ -32,21 +32,13 @@ final class CampaignProgress implements CampaignRunner.Listener {
   private final RunOutput screen;
   private final CampaignDirectory directory;
   private final List<StoredCampaign> earlier;
-  private final boolean isParallel;
+
+  /** Whether runs overlap. If so, each line names its run and there is no live view. */
+  private boolean isParallel;
+
   private long lastReportNanos = System.nanoTime() - REPORT_INTERVAL_NANOS;
 
-  /**
-   * Creates the progress display.
-   *
-   * @param isParallel whether runs execute in parallel; if so, each line names its run and there is
-   *     no live view
-   */
-  CampaignProgress(
-      RunOutput screen,
-      CampaignDirectory directory,
-      List<StoredCampaign> earlier,
-      boolean isParallel) {
-    this.isParallel = isParallel;
+  CampaignProgress(RunOutput screen, CampaignDirectory directory, List<StoredCampaign> earlier) {
     this.screen = screen;
     this.directory = directory;
     this.earlier = earlier;
@@ -75,7 +67,8 @@ final class CampaignProgress implements CampaignRunner.Listener {
    * two seconds.
    */
   @Override
-  public RunListener runStarted(int number, int total, CampaignCell cell) {
+  public RunListener runStarted(int number, int total, CampaignCell cell, boolean mayOverlap) {
+    isParallel = mayOverlap;
     screen.progress(
         "run " + number + " of " + total + "  " + cell.name() + "  seed " + cell.seed());
     return screen.mode() == ProgressMode.live && !isParallel

@@ -11,6 +11,7 @@ import dev.faultline.checkers.history.ReadDeadline;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cli.HistoryReadingOptions.ModelNames;
+import dev.faultline.harness.run.HarnessLogging;
 import dev.faultline.harness.run.report.Checkers;
 import dev.faultline.harness.run.report.StoredRunChecker;
 import dev.faultline.nemeses.PlanException;

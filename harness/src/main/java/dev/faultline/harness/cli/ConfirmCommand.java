@@ -5,6 +5,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.confirm.Confirmation;
 import dev.faultline.harness.confirm.FailureRates;
 import dev.faultline.harness.confirm.NearbyRuns;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.ProgramChecksums;
 import dev.faultline.harness.run.setup.RunSetup;
@@ -154,11 +155,7 @@ final class ConfirmCommand extends FaultlineCommand {
     }
     GivenOptions recorded = finding.candidate().options();
     GivenOptions newOptions = recorded.overlaidWith(GivenOptions.ofOptions(changes()));
-    if (finding.isSimulated()
-        && (PatchedJvmCommand.isNeededFor(finding.scenario())
-            || PatchedJvmCommand.isNeededFor(Scenario.resolve(newOptions)))) {
-      return PatchedJvmCommand.run(spec);
-    }
+
     NearbyRuns nearby = new NearbyRuns(finding.scenario(), finding.candidate().plan());
     RunOutput output = new RunOutput(err());
     Optional<GivenOptions> oldOptions = oldBuild(recorded, nearby, original, output);
@@ -167,9 +164,12 @@ final class ConfirmCommand extends FaultlineCommand {
     CompletableFuture<Boolean> stopSignal = new CompletableFuture<>();
     stopSignal.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
     FindingKind kind = FindingKind.allIn(finding.report().results()).getFirst();
-    Confirmation confirmation = new Confirmation(kind, nearby, Optional.of(out), stopSignal);
+    Workers workers = Workers.perCore(output::note);
+    Confirmation confirmation =
+        new Confirmation(kind, nearby, Optional.of(out), workers, stopSignal);
     confirmation.addOriginal(finding.outcome());
-    try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(true))) {
+    try (GracefulExit unused = new GracefulExit(() -> stopSignal.complete(true));
+        workers) {
       FailureRates rates =
           confirmation.compare(oldOptions, newOptions, runs, soFar -> showProgress(soFar, output));
       confirmation

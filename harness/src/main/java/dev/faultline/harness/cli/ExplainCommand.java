@@ -2,6 +2,7 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.explain.Explainer;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.shrink.StoredFinding;
 import dev.faultline.nemeses.plan.HumanDuration;
@@ -78,8 +79,10 @@ final class ExplainCommand extends FaultlineCommand {
       return PatchedJvmCommand.run(spec);
     }
     RunOutput output = new RunOutput(err());
-    Explainer explainer = new Explainer(limit, output::line);
-    try (GracefulExit unused = new GracefulExit(explainer::stop)) {
+    Workers workers = Workers.perCore(output::note);
+    Explainer explainer = new Explainer(limit, workers, output::line);
+    try (GracefulExit unused = new GracefulExit(explainer::stop);
+        workers) {
       Explanation explanation = explainer.explain(finding, noShrink ? null : out);
       Path report = new RunDirectory(Path.of(explanation.run())).reportHtml();
       err().println();

@@ -16,6 +16,7 @@ import dev.faultline.harness.hunt.MethodCoverageFile;
 import dev.faultline.harness.hunt.RegressionFile;
 import dev.faultline.harness.hunt.RegressionReplay;
 import dev.faultline.harness.run.OutputDirectoryException;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -23,8 +24,6 @@ import dev.faultline.harness.scenario.HostSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.Simulator;
-import dev.faultline.harness.simulation.programs.PatchedJvm;
-import dev.faultline.harness.simulation.programs.PatchedJvm.Compilers;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.LockFile;
@@ -42,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -106,8 +104,8 @@ final class HuntCommand extends FaultlineCommand {
       names = "--threads",
       paramLabel = "N",
       description =
-          "Number of runs in parallel. Unmodified servers always run one at a time. Default: the number of cores.")
-  int threads = Runtime.getRuntime().availableProcessors();
+          "Number of runs in parallel. Unmodified servers get a worker process for each, as far as memory allows. Default: the number of cores.")
+  @Nullable Integer threads;
 
   @Option(
       names = "--out",
@@ -164,14 +162,13 @@ final class HuntCommand extends FaultlineCommand {
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
-    if (threads < 1 || runs < 1) {
+    if ((threads != null && threads < 1) || runs < 1) {
       throw usageError("--threads and --runs must be at least 1");
     }
     Duration timeLimit = duration();
     requireSimulation();
     HuntFile huntFile = resume ? resumeHunt() : newHunt();
-    try (Closeable unused =
-        PatchedJvmCommand.isChild() ? () -> {} : lock(out)) { // The parent has it.
+    try (Closeable unused = lock(out)) {
       return execute(huntFile, timeLimit);
     }
   }
@@ -194,34 +191,38 @@ final class HuntCommand extends FaultlineCommand {
     GivenOptions given = ScenarioOptions.load(huntFile.options(), huntFile.scenario().orElse(null));
     Scenario common = Scenario.resolve(given);
     boolean unmodified = RunSetup.querySimulator(common, Simulator::runsPrograms);
-    boolean needsPatchedJvm = PatchedJvmCommand.isNeededFor(common);
+
     if (baseline != null) {
       Scenario other =
           Scenario.resolve(
               given.with(ClusterSettings.SYSTEM, baseline).without(ClusterSettings.PROGRAM));
-      needsPatchedJvm |= PatchedJvmCommand.isNeededFor(other);
+
       if (!RunSetup.querySimulator(other, Simulator::runsPrograms) || !unmodified) {
         throw usageError(
             "--baseline requires that both it and --system are unmodified servers, such as zookeeper:3.9.3");
       }
     }
-    long lastRunHere =
-        PatchedJvmCommand.isChild() ? Math.min(runs, lastRunInThisJvm(huntFile)) : runs;
+
     HuntScreen screen = new HuntScreen(new RunOutput(err(), progress), huntFile, out);
+    Workers workers =
+        new Workers(
+            Optional.ofNullable(threads),
+            PatchedJvmCommand.compilers(common, runs, timeLimit),
+            new RunOutput(err())::note);
     Hunt hunt =
         new Hunt(
             given,
             huntFile.excluded(),
             acceptedFindings(),
             huntFile.seed(),
-            new Hunt.Limits(timeLimit, lastRunHere, untilFound),
+            new Hunt.Limits(timeLimit, runs, untilFound),
+            workers,
             screen::runEnded);
-    if (!resume && !PatchedJvmCommand.isChild()) {
+    if (!resume) {
       hunt.checkOptions().forEach(new RunOutput(err())::note);
     }
     String fingerprint = hunt.fingerprint();
-    // A child JVM continues one command, whose findings must not be lost.
-    if (!PatchedJvmCommand.isChild() && huntFile.record().differsFrom(fingerprint)) {
+    if (huntFile.record().differsFrom(fingerprint)) {
       new RunOutput(err())
           .note("the build or the scenario has changed since this hunt began; starting it again");
       HuntFile restarted = huntFile.restarted();
@@ -233,12 +234,9 @@ final class HuntCommand extends FaultlineCommand {
     if (isNew) {
       huntFile.record().recordFingerprint(fingerprint);
     }
-    if (unmodified && !PatchedJvmCommand.isChild() && hunt.lacksFaults()) {
+    if (unmodified && hunt.lacksFaults()) {
       screen.line(
           "note: the system file disables faults, so none are injected; use --faults to enable some");
-    }
-    if (needsPatchedJvm) {
-      return huntInPatchedJvms(timeLimit, PatchedJvmCommand.compilers(common, runs, timeLimit));
     }
 
     save(huntFile, out);
@@ -251,10 +249,11 @@ final class HuntCommand extends FaultlineCommand {
     }
     AtomicBoolean interrupted = new AtomicBoolean();
     try (GracefulExit unused =
-        new GracefulExit(() -> {
-          interrupted.set(true);
-          hunt.stop();
-        })) {
+            new GracefulExit(() -> {
+              interrupted.set(true);
+              hunt.stop();
+            });
+        workers) {
       Shard selectedShard = huntFile.shard();
       screen.line(
           "hunting with seed "
@@ -266,28 +265,15 @@ final class HuntCommand extends FaultlineCommand {
             .ifPresent(screen::line);
       }
       hunt.run(
-          unmodified ? 1 : threads,
+          workers.maxParallelism(),
           selectedShard,
           huntFile.record().totals().lastRunNumber(),
           huntFile.corpus());
-      if (lastRunHere == runs) {
-        hunt.replaceInconclusiveRuns(huntFile);
-      }
+      hunt.replaceInconclusiveRuns(huntFile);
       screen.end();
-      if (unmodified) {
-        new MethodCoverageFile(out).add(PatchedJvm.find().orElseThrow().methodCoverage());
-      }
-      HuntRecord.Totals totals = huntFile.record().totals();
-      if (totals.runs() == 0 && !selectedShard.unsharded()) {
-        screen.line(
-            "note: this shard got no runs, because runs are assigned in blocks of "
-                + Corpus.BLOCK_SIZE
-                + ". Raise --runs, or use --time-limit instead.");
-      }
-      if (totals.lastRunNumber() == lastRunHere
-          && lastRunHere < runs
-          && !(untilFound && totals.invalidRuns() > 0)) {
-        return PatchedJvmCommand.CONTINUE_IN_NEW_JVM;
+      new MethodCoverageFile(out).add(workers.methodCoverage());
+      if (runs < selectedShard.number()) {
+        screen.line("note: this shard got no runs, because there are more shards than --runs");
       }
       List<String> resumeArguments = interrupted.get() ? resumeArguments() : acceptedOption();
       boolean skipsReruns = interrupted.get() || (unmodified && hunt.isOutOfTime());
@@ -337,46 +323,6 @@ final class HuntCommand extends FaultlineCommand {
 
   private List<String> acceptedOption() {
     return acceptedFile == null ? List.of() : List.of("--accepted", acceptedFile.toString());
-  }
-
-  private static long lastRunInThisJvm(HuntFile huntFile) {
-    long last = huntFile.record().totals().lastRunNumber();
-    for (int i = 0; i < PatchedJvmCommand.MAX_RUNS; i++) {
-      last = Corpus.next(last, huntFile.shard());
-    }
-    return last;
-  }
-
-  /**
-   * Runs a hunt of unmodified servers in a series of child JVMs, each of which resumes where the
-   * previous one stopped. Returns the last exit status.
-   */
-  private int huntInPatchedJvms(Duration timeLimit, Compilers compilers)
-      throws EnvironmentException, IOException {
-    long endNanos = System.nanoTime() + timeLimit.toNanos();
-    int status = PatchedJvmCommand.run(spec, compilers);
-    while (status == PatchedJvmCommand.CONTINUE_IN_NEW_JVM) {
-      long remainingSeconds =
-          Math.max(1, TimeUnit.NANOSECONDS.toSeconds(endNanos - System.nanoTime()));
-      List<String> arguments =
-          new ArrayList<>(List.of("hunt", "--resume", "--time-limit=" + remainingSeconds + "s"));
-      arguments.add("--out=" + out);
-      arguments.add("--runs=" + runs);
-      arguments.add("--regressions=" + regressions);
-      arguments.add("--progress=" + progress);
-      if (untilFound) {
-        arguments.add("--until-found");
-      }
-      if (json) {
-        arguments.add("--json");
-      }
-      if (baseline != null) {
-        arguments.add("--baseline=" + baseline);
-      }
-      arguments.addAll(acceptedOption());
-      status = PatchedJvmCommand.run(arguments, compilers);
-    }
-    return status;
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.run.HarnessLogging;
 import dev.faultline.harness.run.report.RunMetadata;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.results.ExitCode;

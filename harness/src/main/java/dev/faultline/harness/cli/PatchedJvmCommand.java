@@ -5,6 +5,8 @@ import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.process.ParentDeathSignal;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.run.worker.WorkerCount;
+import dev.faultline.harness.run.worker.WorkerPool;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
@@ -21,9 +23,6 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 final class PatchedJvmCommand {
 
-  /** Internal exit code by which a hunt asks to be continued in a new JVM. Users never see it. */
-  static final int CONTINUE_IN_NEW_JVM = 75;
-
   /**
    * The child's exit code for {@link ExitCode#INVALID}. The usual code is ambiguous, because a JVM
    * that fails to start exits with it too.
@@ -32,9 +31,6 @@ final class PatchedJvmCommand {
 
   /** The exit code of a process killed by SIGKILL, for example by the OOM killer. */
   private static final int SIGKILL_EXIT_CODE = 137;
-
-  /** Maximum number of runs per patched JVM, since each run leaks some memory. */
-  static final int MAX_RUNS = 100;
 
   /**
    * Minimum hunt size at which C2 is enabled for Linux programs, where it pays off from the fifth
@@ -46,7 +42,8 @@ final class PatchedJvmCommand {
    * Minimum hunt size at which C2 is enabled for Java servers. Compiling them takes minutes, which
    * pays off only over a JVM's full number of runs.
    */
-  private static final HuntSize C2_THRESHOLD_JAVA = new HuntSize(MAX_RUNS, Duration.ofMinutes(10));
+  private static final HuntSize C2_THRESHOLD_JAVA =
+      new HuntSize(WorkerPool.MAX_PATCHED_RUNS, Duration.ofMinutes(10));
 
   private record HuntSize(long runs, Duration time) {
 
@@ -93,23 +90,14 @@ final class PatchedJvmCommand {
   }
 
   static int run(CommandSpec command) throws EnvironmentException, IOException {
-    return run(command, Compilers.FIRST);
-  }
-
-  static int run(CommandSpec command, Compilers compilers)
-      throws EnvironmentException, IOException {
-    return run(command.root().commandLine().getParseResult().originalArgs(), compilers);
-  }
-
-  static int run(List<String> arguments, Compilers compilers)
-      throws EnvironmentException, IOException {
-    PatchedJvm patched = PatchedJvm.find().orElseThrow();
-    Process jvm =
+    List<String> arguments = command.root().commandLine().getParseResult().originalArgs();
+    ProcessBuilder child =
         new ProcessBuilder(
-                ParentDeathSignal.withSigterm(
-                    patched.command(Main.class.getName(), arguments, compilers)))
-            .inheritIO()
-            .start();
+            ParentDeathSignal.withSigterm(
+                PatchedJvm.find().orElseThrow().command(Main.class.getName(), arguments)));
+    // A patched JVM always reports two cores.
+    child.environment().put(WorkerCount.VARIABLE, Integer.toString(WorkerCount.byDefault()));
+    Process jvm = child.inheritIO().start();
     // On shutdown, let the child print its findings so far. It receives Ctrl-C too.
     try (GracefulExit unused = new GracefulExit(jvm::destroy)) {
       int status = jvm.onExit().join().exitValue();

@@ -1,6 +1,7 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.StoredScenario;
 import dev.faultline.harness.shrink.FindingShrinker;
@@ -114,9 +115,7 @@ final class ShrinkCommand extends FaultlineCommand {
     StoredFinding finding = StoredFinding.read(failingRun(run, out), system);
     StoredScenario.requireSystemFile(finding.candidate().options());
     boolean simulated = finding.isSimulated();
-    if (simulated && PatchedJvmCommand.isNeededFor(finding.scenario())) {
-      return PatchedJvmCommand.run(spec);
-    }
+
     String defaultLimit =
         !simulated ? "15m" : RunSetup.isSimulatedInProcess(finding.scenario()) ? "1m" : "5m";
     Duration maxDuration =
@@ -136,9 +135,12 @@ final class ShrinkCommand extends FaultlineCommand {
                   NumberText.duration(maxDuration.toNanos())));
     }
     TimeLimit limit = new TimeLimit(maxDuration);
+    Workers workers = Workers.perCore(output::note);
     FindingShrinker shrinker =
-        new FindingShrinker(finding, out, tries, limit, smaller -> output.line("  " + smaller));
-    try (GracefulExit unused = new GracefulExit(limit::stop)) {
+        new FindingShrinker(
+            finding, out, tries, limit, workers, smaller -> output.line("  " + smaller));
+    try (GracefulExit unused = new GracefulExit(limit::stop);
+        workers) {
       Optional<MinimizedFinding> smallest = shrinker.shrink();
       if (smallest.isEmpty()) {
         String reason =

@@ -1,7 +1,10 @@
 package dev.faultline.harness.confirm;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.report.RunReport;
+import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.vary.Candidate;
@@ -14,12 +17,14 @@ import dev.faultline.results.FindingKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -47,10 +52,14 @@ public final class Confirmation {
    * @param stopSignal abandons the run in progress, and ends the confirmation, when it completes
    */
   public Confirmation(
-      FindingKind finding, NearbyRuns nearby, Optional<Path> out, CompletableFuture<?> stopSignal) {
+      FindingKind finding,
+      NearbyRuns nearby,
+      Optional<Path> out,
+      Workers workers,
+      CompletableFuture<?> stopSignal) {
     this.finding = finding;
     this.nearby = nearby;
-    this.runner = new ExperimentRunner(out, stopSignal);
+    this.runner = new ExperimentRunner(out, workers, stopSignal);
     this.evidence = new Evidence(finding, nearby.plan());
   }
 
@@ -112,7 +121,7 @@ public final class Confirmation {
   private final class Build implements Variation {
     private final GivenOptions options;
     private final boolean isNew;
-    private int startedRuns;
+    private int finishedRuns;
 
     Build(GivenOptions options, boolean isNew) {
       this.options = options;
@@ -120,8 +129,7 @@ public final class Confirmation {
     }
 
     @Override
-    public Candidate nextRun() {
-      int number = startedRuns++;
+    public Candidate run(int number) {
       Candidate candidate = nearby.candidate(options, number);
       return isNew
           ? evidence.retargetFailpoints(
@@ -136,7 +144,7 @@ public final class Confirmation {
     private final Build newBuild;
     private final int maxRuns;
     private final Consumer<FailureRates> progress;
-    private FailureRates rates;
+    private volatile FailureRates rates;
 
     AlternatingBuilds(
         Optional<Build> oldBuild, Build newBuild, int maxRuns, Consumer<FailureRates> progress) {
@@ -149,14 +157,31 @@ public final class Confirmation {
 
     @Override
     public Optional<Build> next() {
+      return nextAfter(List.of());
+    }
+
+    @Override
+    public List<Build> forecast(int count) {
+      List<Build> planned = new ArrayList<>();
+      for (int i = 0;
+          i < count && nearby.scenario().cluster().kind() == ClusterKind.SIMULATED;
+          i++) {
+        nextAfter(planned).ifPresent(planned::add);
+      }
+      return planned;
+    }
+
+    private Optional<Build> nextAfter(List<Build> planned) {
+      ToIntFunction<Build> runs =
+          build -> build.finishedRuns + Collections.frequency(planned, build);
       int limit = rates.isRefuted() ? Math.min(maxRuns, RUNS_IF_REFUTED) : maxRuns;
       // Only further runs of both builds can tell whether another violation is new.
       boolean isDisputed = oldBuild.isPresent() && rates.newViolation().isPresent();
       return Stream.concat(
               Stream.of(newBuild).filter(unused -> isDisputed || rates.needsNewRuns()),
               oldBuild.stream().filter(unused -> isDisputed || rates.needsOldRuns()))
-          .filter(build -> build.startedRuns < limit)
-          .min(Comparator.comparingInt(build -> build.startedRuns));
+          .filter(build -> runs.applyAsInt(build) < limit)
+          .min(Comparator.comparingInt(runs));
     }
 
     @Override
@@ -172,20 +197,27 @@ public final class Confirmation {
         examples.add(outcome);
       }
       evidence.add(outcome, build.isNew);
-      recount();
+      recount(build);
     }
 
     /** A build that never starts is a set-up error. One that rarely fails to is inconclusive. */
     @Override
     public void recordError(Build build, EnvironmentException error) throws EnvironmentException {
-      if (build.startedRuns == 1 || error instanceof Simulator.HangException) {
+      if (build.finishedRuns == 0 || error instanceof Simulator.HangException) {
         throw error;
       }
       evidence.addInconclusive(error.what(), build.isNew);
-      recount();
+      recount(build);
     }
 
-    private void recount() {
+    @Override
+    public void recordLoss(Build build, WorkerLostException error) {
+      evidence.addInconclusive(error.what(), build.isNew);
+      recount(build);
+    }
+
+    private void recount(Build finished) {
+      finished.finishedRuns++;
       rates = evidence.rates(oldBuild.isPresent());
       progress.accept(rates);
     }

@@ -25,7 +25,7 @@ final class Branches implements Variation {
   private final NodeWatch watch;
   private final long branchNanos;
   private final boolean removesFault;
-  private int startedRuns;
+  private int lostRuns;
   private Tally tally = Tally.EMPTY;
 
   private Branches(Candidate candidate, NodeWatch watch, long branchNanos, boolean removesFault) {
@@ -51,8 +51,7 @@ final class Branches implements Variation {
   }
 
   @Override
-  public Candidate nextRun() {
-    int number = startedRuns++;
+  public Candidate run(int number) {
     if (removesFault && number == 0) {
       return candidate;
     }
@@ -95,8 +94,13 @@ final class Branches implements Variation {
     return tally.otherViolations();
   }
 
-  boolean needsRuns() {
-    return startedRuns
+  void countLoss() {
+    lostRuns++;
+  }
+
+  /** Returns whether this variation needs more runs than the {@code planned} further ones. */
+  boolean needsRuns(int planned) {
+    return tally.runs() + lostRuns + planned
         < (tally.failed() == 0 || tally.failed() == tally.runs() ? UNANIMOUS_RUNS : MAX_RUNS);
   }
 }

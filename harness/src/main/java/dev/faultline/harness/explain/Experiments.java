@@ -1,6 +1,8 @@
 package dev.faultline.harness.explain;
 
 import dev.faultline.checkers.Verdict;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.vary.Experiment;
@@ -10,6 +12,7 @@ import dev.faultline.results.explain.Explanation.Cause;
 import dev.faultline.results.explain.FailureRate;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -97,13 +100,34 @@ final class Experiments implements Experiment<Branches> {
 
   @Override
   public Optional<Branches> next() {
-    return Stream.concat(suspects.stream().map(SuspectedFault::without), branches.values().stream())
-        .filter(Branches::needsRuns)
-        .min(Comparator.comparingInt(this::weightedRunCount));
+    return nextAfter(List.of());
   }
 
-  private int weightedRunCount(Branches variation) {
-    int done = variation.rate().runs();
+  /** Branches have the same seed, so those of Linux programs need the same scratch directory. */
+  @Override
+  public List<Branches> forecast(int count) {
+    List<Branches> planned = new ArrayList<>();
+    for (int i = 0; i < count && replay.platform() != Platform.LINUX_SIMULATOR; i++) {
+      nextAfter(planned).ifPresent(planned::add);
+    }
+    return planned;
+  }
+
+  @Override
+  public void recordLoss(Branches variation, WorkerLostException error) {
+    variation.countLoss();
+  }
+
+  private Optional<Branches> nextAfter(List<Branches> planned) {
+    return Stream.concat(suspects.stream().map(SuspectedFault::without), branches.values().stream())
+        .filter(each -> each.needsRuns(Collections.frequency(planned, each)))
+        .min(
+            Comparator.comparingInt(
+                each -> weightedRunCount(each, Collections.frequency(planned, each))));
+  }
+
+  private int weightedRunCount(Branches variation, int planned) {
+    int done = variation.rate().runs() + planned;
     boolean isRefuted =
         variation.removesFault()
             ? variation.rate().failures() > 0

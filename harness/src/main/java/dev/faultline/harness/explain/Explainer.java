@@ -9,6 +9,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Plugins;
 import dev.faultline.harness.explain.wire.MessageDecoders;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.scenario.SystemChoice;
@@ -63,6 +64,7 @@ public final class Explainer {
 
   private final Consumer<String> progress;
   private final TimeLimit shrinkLimit;
+  private final Workers workers;
 
   /** Completes at the time limit, or on request. */
   private final CompletableFuture<Boolean> stopSignal = new CompletableFuture<>();
@@ -76,7 +78,8 @@ public final class Explainer {
    *
    * @param progress receives a line whenever a step begins, and regularly during long steps
    */
-  public Explainer(Duration timeLimit, Consumer<String> progress) {
+  public Explainer(Duration timeLimit, Workers workers, Consumer<String> progress) {
+    this.workers = workers;
     this.progress = progress;
     this.shrinkLimit = new TimeLimit(Duration.ofNanos((long) (timeLimit.toNanos() * SHRINK_SHARE)));
     var unused = stopSignal.completeOnTimeout(true, timeLimit.toNanos(), TimeUnit.NANOSECONDS);
@@ -172,7 +175,8 @@ public final class Explainer {
       throws IOException, EnvironmentException {
     progress.accept("minimizing " + stored.describeSize());
     Optional<MinimizedFinding> smallest =
-        new FindingShrinker(stored, out, 1, shrinkLimit, size -> report("  " + size)).shrink();
+        new FindingShrinker(stored, out, 1, shrinkLimit, workers, size -> report("  " + size))
+            .shrink();
     if (smallest.isEmpty()) {
       notes.add("The run was not minimized, because its violation did not recur in time.");
       return stored;
@@ -295,7 +299,7 @@ public final class Explainer {
       notes.add("No fault precedes the violation, so none is necessary.");
     }
     try {
-      if (!new ExperimentRunner(Optional.empty(), stopSignal).run(experiments)) {
+      if (!new ExperimentRunner(Optional.empty(), workers, stopSignal).run(experiments)) {
         notes.add(
             "The experiments were cut short after %s. For narrower intervals, raise --time-limit."
                 .formatted(NumberText.count(experiments.runs(), "run")));

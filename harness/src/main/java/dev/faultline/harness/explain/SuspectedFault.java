@@ -2,14 +2,13 @@ package dev.faultline.harness.explain;
 
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.run.FaultSuppressor;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.simulation.InjectedFault;
 import dev.faultline.harness.simulation.InjectedFault.Kind;
 import dev.faultline.harness.simulation.SimulatorFault;
-import dev.faultline.harness.simulation.Tracer;
-import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.plan.FaultStep;
@@ -21,7 +20,6 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -43,18 +41,6 @@ record SuspectedFault(String description, Branches without) {
   private static final Set<SimulatorFault> THREAD_FAULTS =
       EnumSet.of(
           SimulatorFault.RACE, SimulatorFault.THREAD_STALLS, SimulatorFault.STATIC_FIELD_RACES);
-
-  /** A tracer that suppresses some faults and ignores all events. */
-  private record Suppressor(Predicate<InjectedFault> suppresses) implements Tracer {
-
-    @Override
-    public boolean allows(InjectedFault fault) {
-      return !suppresses.test(fault);
-    }
-
-    @Override
-    public void onEvent(NodeEvent event) {}
-  }
 
   /** Returns the faults before the violation of a replay, with the most likely causes first. */
   static List<SuspectedFault> allIn(Replay replay) {
@@ -101,9 +87,7 @@ record SuspectedFault(String description, Branches without) {
           new SuspectedFault(
               "all %s %s".formatted(NumberText.count(all.size()), plural(kind)),
               Branches.withoutFault(
-                  replay.candidate(),
-                  new Suppressor(fault -> fault.kind() == kind),
-                  replay.mainPhaseNanos())));
+                  replay.candidate(), new FaultSuppressor(kind, null), replay.mainPhaseNanos())));
     }
     all.reversed().stream()
         .sorted(Comparator.comparingLong(fault -> -fault.durationNanos()))
@@ -115,7 +99,7 @@ record SuspectedFault(String description, Branches without) {
                     describe(fault, fault.nanos() - replay.offsetNanos()),
                     // The branch follows the fault, so that the fault is the same in every run.
                     Branches.withoutFault(
-                        replay.candidate(), new Suppressor(fault::equals), fault.nanos() + 1))));
+                        replay.candidate(), new FaultSuppressor(kind, fault), fault.nanos() + 1))));
     return suspects;
   }
 

@@ -11,7 +11,6 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Branch;
-import dev.faultline.results.campaign.Shard;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,18 +34,13 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  * The corpus of a coverage-guided hunt: the runs that reached new coverage. Later runs replay an
  * entry up to that point and then diverge, which makes rare states common.
  *
- * <p>When runs execute in parallel, a run branches only from entries that are at least {@value
- * #MAX_LAG_RUNS} runs older, so that it does not depend on the number of threads. It also branches
- * only from entries in its own block of {@value #BLOCK_SIZE} runs, so that blocks can run on
- * different machines. Not thread-safe.
+ * <p>Runs are numbered by their position in their shard; see {@link RunPlanner}. The corpus starts
+ * afresh with each block of {@value #BLOCK_SIZE} runs. Not thread-safe.
  */
 public final class Corpus {
 
-  /**
-   * The number of runs in a block. Larger blocks explore deeper; smaller ones are distributed more
-   * evenly over shards.
-   */
-  public static final int BLOCK_SIZE = 512;
+  /** The number of runs in a block. Larger blocks explore deeper, and smaller ones more widely. */
+  static final int BLOCK_SIZE = 512;
 
   /** The maximum number of runs by which the hunt may get ahead of its slowest run. */
   static final int MAX_LAG_RUNS = 64;
@@ -99,16 +93,6 @@ public final class Corpus {
     this.entries = entries == null ? new ArrayDeque<>() : new ArrayDeque<>(entries);
   }
 
-  /**
-   * Returns the number of the next run that shard {@code shard} executes after run {@code number}.
-   * Pass 0 to get its first run.
-   */
-  public static long next(long number, Shard shard) {
-    long block = number / BLOCK_SIZE;
-    long blocksToSkip = Math.floorMod(shard.number() - 1 - block, shard.shardCount());
-    return blocksToSkip == 0 ? number + 1 : (block + blocksToSkip) * BLOCK_SIZE + 1;
-  }
-
   private static long block(long number) {
     return (number - 1) / BLOCK_SIZE;
   }
@@ -118,8 +102,8 @@ public final class Corpus {
    * points that is new in its block, or came closer to the target of a numeric assertion than all
    * earlier runs in the block.
    */
-  void add(HuntedRun run) {
-    if (block(run.number()) != block(run.number() - 1)) {
+  void add(long number, HuntedRun run) {
+    if (block(number) != block(number - 1)) {
       reachedPairs.clear();
       closestApproaches.clear();
       entries.clear();
@@ -139,10 +123,9 @@ public final class Corpus {
       }
     }
     if (latestNanos >= 0) {
-      entries.add(
-          new CorpusEntry(run.number(), run.generatedOptions(), latestNanos / 1_000_000 + 1));
+      entries.add(new CorpusEntry(number, run.generatedOptions(), latestNanos / 1_000_000 + 1));
     }
-    entries.removeIf(corpusEntry -> isExpired(corpusEntry, run.number() + 1));
+    entries.removeIf(corpusEntry -> isExpired(corpusEntry, number + 1));
   }
 
   private static boolean isExpired(CorpusEntry corpusEntry, long number) {

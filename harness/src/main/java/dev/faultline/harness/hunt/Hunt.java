@@ -2,17 +2,19 @@ package dev.faultline.harness.hunt;
 
 import com.google.common.hash.Hashing;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.confirm.Confirmation;
-import dev.faultline.harness.confirm.NearbyRuns;
 import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.SimulatedRun;
-import dev.faultline.harness.run.StorableRun;
+import dev.faultline.harness.run.SimulationResult;
+import dev.faultline.harness.run.SimulationTask;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.setup.BuildFingerprint;
 import dev.faultline.harness.run.setup.IgnoredOptions;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -25,20 +27,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hunt: executes many randomized simulated runs on several threads until a limit is reached or it
- * is stopped. Each run is determined by the hunt's seed and the run's number, regardless of which
- * thread executes it.
+ * A hunt: executes many randomized simulated runs in parallel until a limit is reached or it is
+ * stopped. Each run is determined by the hunt's seed and the run's number, regardless of which
+ * thread or worker executes it.
  */
 public final class Hunt {
 
@@ -50,12 +52,6 @@ public final class Hunt {
   private static final int DETERMINISM_CHECK_INTERVAL = 100;
 
   private static final int FIRST_DETERMINISM_CHECK = 10;
-
-  /** The number of variations of a finding that are run on each version for a comparison. */
-  private static final int BASELINE_RUNS = 10;
-
-  /** The checker name under which a stored run keeps the outcome of that comparison. */
-  private static final String BASELINE_NOTE = "beside";
 
   private static final int MAX_REPLACEMENTS = 10;
 
@@ -91,6 +87,7 @@ public final class Hunt {
   private final Seed seed;
   private final Limits limits;
   private final Listener listener;
+  private final Workers workers;
   private final RunSeries series = new RunSeries();
 
   /** Completes when the hunt ends, which abandons the runs in progress. */
@@ -98,8 +95,11 @@ public final class Hunt {
 
   private final Set<String> comparedKinds = new HashSet<>();
 
-  /** The kinds that runs of unmodified servers were reported under. Those runs never overlap. */
+  /** The kinds that runs of unmodified servers were reported under. */
   private final Set<FindingKind> reportedKinds = new HashSet<>();
+
+  /** The directories of the runs that have finished, but have not been reported yet. */
+  private final Set<Path> unreportedDirectories = ConcurrentHashMap.newKeySet();
 
   private @Nullable StorageOptions storage;
   private SiteCoverage sites = new SiteCoverage();
@@ -112,7 +112,7 @@ public final class Hunt {
    * @throws UserError if {@code commonOptions} is invalid
    */
   public Hunt(GivenOptions commonOptions, Seed seed, Limits limits, Listener listener) {
-    this(commonOptions, List.of(), Set.of(), seed, limits, listener);
+    this(commonOptions, List.of(), Set.of(), seed, limits, Workers.single(), listener);
   }
 
   /**
@@ -120,6 +120,7 @@ public final class Hunt {
    *
    * @param excluded the values of {@code --exclude}; see {@link Exclusions}
    * @param accepted the identifiers of findings that are counted, but not reported
+   * @param workers execute the runs of unmodified servers; the caller closes them
    * @throws UserError if {@code commonOptions} or {@code excluded} is invalid
    */
   public Hunt(
@@ -128,7 +129,9 @@ public final class Hunt {
       Set<String> accepted,
       Seed seed,
       Limits limits,
+      Workers workers,
       Listener listener) {
+    this.workers = workers;
     this.commonOptions = commonOptions;
     this.generator = ScenarioGenerator.of(commonOptions, excluded);
     this.accepted = accepted;
@@ -178,7 +181,7 @@ public final class Hunt {
     }
     Optional<HuntedRun> result = executeRun(0, options, GivenOptions.NONE);
     if (result.isPresent()) {
-      report(result.get());
+      report(result.get(), GivenOptions.NONE);
     }
     return result;
   }
@@ -193,6 +196,7 @@ public final class Hunt {
    * get far ahead of the slowest one, because their results stay in memory until it finishes, and
    * later runs may branch from it.
    *
+   * @param threads the number of in-process simulations to execute in parallel
    * @param shard the shard of the hunt's runs to execute here
    * @param lastCompleted the number of the last run of this shard that was already executed; 0 if
    *     none was
@@ -250,55 +254,90 @@ public final class Hunt {
 
   private void run(int threads, Shard shard, long lastCompleted, long last, Corpus corpus)
       throws IOException, EnvironmentException {
-    // Unmodified servers need the JVM to themselves, so their runs never overlap, and each is
-    // planned after the previous one has finished.
-    boolean isSequential =
-        RunSetup.querySimulator(Scenario.resolve(commonOptions), Simulator::runsPrograms);
-    int maxLag = isSequential ? 1 : Corpus.MAX_LAG_RUNS;
-    List<ScenarioKey<?>> ignored = IgnoredOptions.unusedSettings(Scenario.resolve(commonOptions));
-    SiteSearch siteSearch = SiteSearch.of(generator.space());
+    Scenario common = Scenario.resolve(commonOptions);
+    boolean runsPrograms = RunSetup.querySimulator(common, Simulator::runsPrograms);
+    RunPlanner planner =
+        new RunPlanner(
+            seed,
+            shard,
+            lastCompleted,
+            last,
+            new RunPlanner.Guidance(corpus, sites, SiteSearch.of(generator.space())),
+            runsPrograms);
+    RunQueue queue = new RunQueue(planner, IgnoredOptions.unusedSettings(common), runsPrograms);
     stopSignal.completeOnTimeout(null, limits.time().toNanos(), TimeUnit.NANOSECONDS);
-    series.executeAll(
-        threads,
-        maxLag,
-        new RunSeries.Plan<HuntedRun>() {
-          private long next = Corpus.next(lastCompleted, shard);
-
-          @Override
-          public Optional<Callable<Optional<HuntedRun>>> next() {
-            long number = next;
-            if (number > last || stopSignal.isDone()) {
-              return Optional.empty();
-            }
-            next = Corpus.next(number, shard);
-            Seed runSeed = seed.fork("run " + number);
-            Optional<GivenOptions> guidedOptions =
-                corpus
-                    .chooseBranch(number, runSeed, maxLag)
-                    .or(() -> siteSearch.targetedOptions(number, runSeed, sites));
-            return Optional.of(() ->
-                stopSignal.isDone()
-                    ? Optional.empty()
-                    : executeRun(
-                        number,
-                        guidedOptions.isPresent()
-                            ? guidedOptions.get()
-                            : generateOptions(runSeed, ignored),
-                        commonOptions));
-          }
-
-          @Override
-          public void accept(HuntedRun run) throws IOException {
-            corpus.add(run);
-            sites.add(run);
-            report(run);
-          }
-        });
+    try {
+      // The spare threads prepare the next runs while the workers are busy.
+      series.executeAll(
+          runsPrograms ? 2 * workers.maxParallelism() : threads, Corpus.MAX_LAG_RUNS, queue);
+    } finally {
+      for (Path directory : unreportedDirectories) {
+        FileTree.delete(directory);
+      }
+      unreportedDirectories.clear();
+    }
   }
 
-  /** Omits the {@code ignored} keys, about which the command that reproduces a run would warn. */
-  private GivenOptions generateOptions(Seed runSeed, List<ScenarioKey<?>> ignored) {
-    return generator.generate(runSeed).withoutAll(ignored::contains);
+  /** Starts the runs of a planner, and reports their results. */
+  private final class RunQueue implements RunSeries.Plan<HuntedRun> {
+    private final RunPlanner planner;
+
+    /** The keys to omit, because the command that reproduces a run would warn about them. */
+    private final List<ScenarioKey<?>> ignored;
+
+    private final boolean runsPrograms;
+    private final long startNanos = System.nanoTime();
+    private int running;
+
+    RunQueue(RunPlanner planner, List<ScenarioKey<?>> ignored, boolean runsPrograms) {
+      this.planner = planner;
+      this.ignored = ignored;
+      this.runsPrograms = runsPrograms;
+    }
+
+    @Override
+    public Optional<Callable<Optional<HuntedRun>>> next() {
+      if (runsPrograms && workers.parallelism() == 1) {
+        if (running > 0) {
+          return Optional.empty();
+        }
+        workers.expect(
+            Math.min(
+                planner.unfinishedRuns(),
+                limits.untilFound() ? workers.finishedRuns() : Long.MAX_VALUE),
+            limits.time().minusNanos(System.nanoTime() - startNanos));
+      }
+      Optional<RunPlanner.PlannedRun> next =
+          stopSignal.isDone() ? Optional.empty() : planner.next();
+      running += next.isPresent() ? 1 : 0;
+      return next.map(run -> () -> execute(run));
+    }
+
+    private Optional<HuntedRun> execute(RunPlanner.PlannedRun run)
+        throws IOException, EnvironmentException {
+      return stopSignal.isDone()
+          ? Optional.empty()
+          : executeRun(
+              run.number(),
+              run.guidedOptions()
+                  .orElseGet(() -> generator.generate(run.seed()).withoutAll(ignored::contains)),
+              commonOptions);
+    }
+
+    /** Runs after the finding that ends the hunt were started only because cores were idle. */
+    @Override
+    public void accept(HuntedRun run) throws IOException, EnvironmentException {
+      running--;
+      if (!hasFoundViolation) {
+        planner.add(run);
+        report(run, commonOptions);
+      }
+    }
+
+    @Override
+    public void abort() {
+      stop();
+    }
   }
 
   /** Returns whether the hunt has reached its time limit or was stopped. */
@@ -327,35 +366,21 @@ public final class Hunt {
                 storageOptions.runsDirectory(),
                 storageOptions.reproduceCommands().apply(number, options.texts()))) {
       RunRequest request = setup.request();
-      if (!request.simulatesPrograms()) {
-        return executeRun(number, options, () -> SimulatedRun.of(request, stopSignal), false)
-            .map(run -> classify(run, request));
-      }
-      StorableRun stored = storageOptions == null ? null : new StorableRun(request);
-      Optional<HuntedRun> result =
-          executeRun(
-              number,
-              options,
-              () ->
-                  stored == null
-                      ? SimulatedRun.of(request, stopSignal)
-                      : stored.execute(stopSignal, run -> !triage(run, request).isAccepted()),
-              true);
-      if (result.isEmpty()) {
-        return result;
-      }
-      HuntedRun run = classify(result.get(), request);
-      run = run.with(run.exercised(), run.triage().preferringNew(reportedKinds));
-      run.triage().firstUnaccepted().ifPresent(violation -> reportedKinds.add(violation.kind()));
-      if (number % DETERMINISM_CHECK_INTERVAL == FIRST_DETERMINISM_CHECK) {
-        Optional<HuntedRun> rerun = executeWithNewDriver(number, options, common);
-        run = rerun.isPresent() ? run.withDeterminismCheck(rerun.get().run()) : run;
-      }
-      return Optional.of(
-          stored == null
-              ? run
-              : run.storedIn(
-                  stored.directory(), compareWithBaseline(run, request, common, stored)));
+      SimulationResult result =
+          workers.simulate(
+              storageOptions != null && request.simulatesPrograms()
+                  ? SimulationTask.storedIf(request, run -> !triage(run, request).isAccepted())
+                  : SimulationTask.unstored(request),
+              stopSignal);
+      Optional<HuntedRun> run =
+          toRun(number, options, result, request)
+              .map(each -> classify(each, request).storedIn(result.directory(), Optional.empty()));
+      result.directory().ifPresent(unreportedDirectories::add);
+      return result instanceof SimulationResult.Checked
+              && request.simulatesPrograms()
+              && number % DETERMINISM_CHECK_INTERVAL == FIRST_DETERMINISM_CHECK
+          ? Optional.of(checkDeterminism(run.orElseThrow(), options, scenario))
+          : run;
     }
   }
 
@@ -372,96 +397,56 @@ public final class Hunt {
     return Triage.of(request.scenario(), run.results(), accepted);
   }
 
-  /** Executes one simulated run; the result is empty if the run was abandoned. */
-  private interface RunTask {
-    Optional<SimulatedRun> execute() throws IOException, EnvironmentException;
+  private static Optional<HuntedRun> toRun(
+      long number, GivenOptions options, SimulationResult result, RunRequest request)
+      throws EnvironmentException {
+    return switch (result) {
+      case SimulationResult.Checked checked ->
+          Optional.of(new HuntedRun(number, options.texts(), checked.run()));
+      case SimulationResult.Failed(Simulator.HangException hang, var unused) -> throw hang;
+      case SimulationResult.Failed(WorkerLostException lost, var unused) ->
+          Optional.of(HuntedRun.lost(number, options.texts(), lost));
+      case SimulationResult.Failed failed ->
+          Optional.of(
+              HuntedRun.failedToStart(
+                  number, options.texts(), failed.cause(), request.simulatesPrograms()));
+      case SimulationResult.Abandoned() -> Optional.empty();
+    };
   }
 
-  private static Optional<HuntedRun> executeRun(
-      long number, GivenOptions options, RunTask task, boolean isUnmodified)
+  /** Repeats a run with a new driver, because a driver may carry state over from an earlier run. */
+  private HuntedRun checkDeterminism(HuntedRun run, GivenOptions options, Scenario scenario)
       throws IOException, EnvironmentException {
-    try {
-      return task.execute().map(run -> new HuntedRun(number, options.texts(), run));
-    } catch (Simulator.HangException e) {
-      throw e;
-    } catch (EnvironmentException e) {
-      return Optional.of(HuntedRun.failedToStart(number, options.texts(), e, isUnmodified));
-    }
-  }
-
-  /**
-   * Repeats the first run with each kind of violation on the baseline version, and variations of it
-   * if the same seed does not fail there. Returns a sentence that describes the outcome, which is
-   * also added to {@code stored}; empty if the run was not repeated.
-   */
-  private Optional<String> compareWithBaseline(
-      HuntedRun run, RunRequest request, GivenOptions common, StorableRun stored)
-      throws IOException, EnvironmentException {
-    Optional<String> baseline = Objects.requireNonNull(storage).baseline();
-    if (baseline.isEmpty() || !run.hasUnacceptedViolation() || !comparedKinds.add(run.kind())) {
-      return Optional.empty();
-    }
-    // --program names the hunted build.
-    GivenOptions options =
-        GivenOptions.ofOptions(run.generatedOptions())
-            .with(ClusterSettings.SYSTEM, baseline.get())
-            .withValue(ClusterSettings.PROGRAM, Optional.empty());
-    Optional<HuntedRun> sameSeed = executeWithNewDriver(run.number(), options, common);
-    if (sameSeed.isEmpty()) {
-      return Optional.empty();
-    }
-    String remark =
-        "not a regression: " + baseline.get() + " has the same violation with this seed";
-    if (!FindingKind.allIn(sameSeed.get().run().results())
-        .contains(FindingKind.parse(run.kind()))) {
-      remark = compareVariations(run, request, common, baseline.get());
-    }
-    stored.addNote(BASELINE_NOTE, remark);
-    return Optional.of(remark);
-  }
-
-  /** A cluster that does not start must not end the hunt before the finding is reported. */
-  private String compareVariations(
-      HuntedRun run, RunRequest request, GivenOptions common, String baseline)
-      throws IOException, EnvironmentException {
-    GivenOptions hunted = common.overlaidWith(GivenOptions.ofOptions(run.generatedOptions()));
-    NearbyRuns nearby = new NearbyRuns(request.scenario(), request.plan());
-    try {
-      return new Confirmation(FindingKind.parse(run.kind()), nearby, Optional.empty(), stopSignal)
-          .compare(
-              Optional.of(hunted),
-              hunted.with(ClusterSettings.SYSTEM, baseline).without(ClusterSettings.PROGRAM),
-              BASELINE_RUNS,
-              unused -> {})
-          .describeBaseline(baseline);
-    } catch (Simulator.HangException e) {
-      throw e;
-    } catch (EnvironmentException e) {
-      return "not compared with " + baseline + ", because a cluster did not start: " + e.what();
-    }
-  }
-
-  /**
-   * Executes a run of unmodified servers without storing it. It gets a new driver, as it would in
-   * another process, because a driver may carry state over from an earlier run.
-   */
-  private Optional<HuntedRun> executeWithNewDriver(
-      long number, GivenOptions options, GivenOptions common)
-      throws IOException, EnvironmentException {
-    Scenario scenario = Scenario.resolve(common.overlaidWith(options));
     try (RunSetup setup = RunSetup.of(scenario)) {
-      return executeRun(number, options, () -> SimulatedRun.of(setup.request(), stopSignal), true);
+      SimulationResult rerun =
+          workers.simulate(SimulationTask.unstored(setup.request()), stopSignal);
+      if (rerun instanceof SimulationResult.Failed failed
+          && failed.cause() instanceof WorkerLostException) {
+        return run;
+      }
+      return toRun(run.number(), options, rerun, setup.request())
+          .map(second -> run.withDeterminismCheck(second.run()))
+          .orElse(run);
     }
   }
 
-  /**
-   * Reports a finished run. Runs after the finding that ends the hunt are ignored, since they were
-   * started only because threads were idle.
-   */
-  private void report(HuntedRun run) throws IOException {
-    if (!hasFoundViolation) {
-      listener.runEnded(run);
+  /** Reports the next run. Everything that depends on the earlier findings is decided here. */
+  private void report(HuntedRun finished, GivenOptions common)
+      throws IOException, EnvironmentException {
+    HuntedRun run = finished;
+    run.storedDirectory().ifPresent(unreportedDirectories::remove);
+    if (storage != null) {
+      run = run.with(run.exercised(), run.triage().preferringNew(reportedKinds));
+      run.triage().firstUnaccepted().ifPresent(violation -> reportedKinds.add(violation.kind()));
+      if (storage.baseline().isPresent()
+          && run.hasUnacceptedViolation()
+          && comparedKinds.add(run.kind())) {
+        run =
+            new BaselineComparison(storage.baseline().get(), workers, stopSignal)
+                .compare(run, common.overlaidWith(GivenOptions.ofOptions(run.generatedOptions())));
+      }
     }
+    listener.runEnded(run);
     if (limits.untilFound() && run.hasUnacceptedViolation()) {
       hasFoundViolation = true;
       stop();

@@ -192,7 +192,7 @@ public final class HuntRecord {
       }
     }
     if (finding.storedDirectory() != null && merged.storedDirectory() != null) {
-      // Storing this run has moved 'latest' to it, and it may just have been deleted.
+      // 'latest' may point to a run that has just been deleted.
       RunDirectory stored = new RunDirectory(Path.of(merged.storedDirectory()));
       if (Files.exists(stored.historyNdjson())) {
         stored.makeLatest();

@@ -2,12 +2,15 @@ package dev.faultline.harness.hunt;
 
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
+import dev.faultline.checkers.history.HistoryLines;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.results.FindingKind;
@@ -110,6 +113,29 @@ public record HuntedRun(
             new Json.Obj(Map.of()),
             0,
             0);
+    return withoutHistory(number, generatedOptions, result);
+  }
+
+  /** Returns a run whose worker died. It may have had a violation, so its verdict is unknown. */
+  static HuntedRun lost(
+      long number,
+      SequencedMap<ScenarioKey<?>, String> generatedOptions,
+      WorkerLostException cause) {
+    return withoutHistory(
+        number,
+        generatedOptions,
+        new CheckResult(
+            "worker",
+            Verdict.unknown("its worker process died"),
+            "the run was lost: " + cause.what(),
+            List.of(),
+            new Json.Obj(Map.of()),
+            0,
+            0));
+  }
+
+  private static HuntedRun withoutHistory(
+      long number, SequencedMap<ScenarioKey<?>, String> generatedOptions, CheckResult result) {
     return new HuntedRun(
         number,
         generatedOptions,
@@ -135,7 +161,7 @@ public record HuntedRun(
     History second = rerun.history();
     int commonPrefix = 0;
     while (commonPrefix < Math.min(first.size(), second.size())
-        && first.event(commonPrefix).equals(second.event(commonPrefix))) {
+        && isSameEvent(first.event(commonPrefix), second.event(commonPrefix))) {
       commonPrefix++;
     }
     if (commonPrefix == first.size() && commonPrefix == second.size()) {
@@ -219,5 +245,16 @@ public record HuntedRun(
                 .filter(result -> !(result.verdict() instanceof Verdict.Valid))
                 .findFirst()
                 .orElse(run.results().getFirst()));
+  }
+
+  /** A worker sends its history as text, from which a number may be read back as another type. */
+  private static boolean isSameEvent(Event first, Event second) {
+    return first.equals(second) || line(first).equals(line(second));
+  }
+
+  private static String line(Event event) {
+    StringBuilder line = new StringBuilder();
+    HistoryLines.append(line, 0, event);
+    return line.toString();
   }
 }

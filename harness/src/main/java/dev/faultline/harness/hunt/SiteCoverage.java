@@ -66,7 +66,7 @@ public final class SiteCoverage {
     }
   }
 
-  /** A random name can appear twice, because an aimed run may repeat the seed of its example. */
+  /** A short random name can appear in two runs by chance. */
   private static final int MAX_RUNS_OF_RANDOM_NAME = 2;
 
   @JsonProperty private final SortedMap<String, Site> sites;

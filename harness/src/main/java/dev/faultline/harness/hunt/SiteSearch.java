@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  * meets one of the few frequent sites, so this prefers sites that are rare and have not been tried.
  *
  * <p>An aimed run repeats the options of a run that reached the site, and adds {@code --failpoint}.
- * Its command therefore reproduces it like any other.
+ * Its command therefore reproduces it like any other. It has its own seed, because that of the
+ * earlier run would only repeat that run up to the first failpoint.
  *
  * @param actions what the system should tolerate at a call on a file
  * @param sendActions what it should tolerate at a send
@@ -111,14 +112,12 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
       failpoints.add(failpoint(removeWeighted(candidates, SiteSearch::priority, random), random));
     }
 
-    // The example's seed repeats its fault plan, which a site that is seldom reached may need.
-    boolean keepsSeed = site.runs() == 1 || random.nextBoolean();
     return Optional.of(
         options
             .without(FaultSettings.FAILPOINT)
             .without(Scenario.SEED)
             .withValue(FaultSettings.FAILPOINT, failpoints)
-            .withValue(Scenario.SEED, keepsSeed ? options.value(Scenario.SEED) : seed));
+            .withValue(Scenario.SEED, seed));
   }
 
   /** Renames and syncs separate the states of a disk that recovery must handle. */

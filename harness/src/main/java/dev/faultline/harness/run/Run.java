@@ -14,6 +14,7 @@ import dev.faultline.harness.run.lifecycle.Interruptions;
 import dev.faultline.harness.run.lifecycle.RunEnvironment;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunRequest;
+import dev.faultline.harness.run.worker.WorkerProcess;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.compare.MetricsCollector;
 import dev.faultline.results.compare.RunMetric;
@@ -57,13 +58,32 @@ public final class Run {
    */
   public RunReport execute() throws EnvironmentException, IOException {
     if (request.needsPatchedJvm()) {
-      listener.phase("simulating");
-      try {
-        return PatchedJvmRun.execute(request, interruptions);
-      } finally {
-        listener.ended();
+      try (Workers worker = Workers.single()) {
+        return execute(worker);
       }
     }
+    return executeInThisJvm();
+  }
+
+  /** Like {@link #execute()}, but shares {@code workers} with other runs, which may overlap. */
+  RunReport execute(Workers workers) throws EnvironmentException, IOException {
+    if (!request.simulatesPrograms()) {
+      return executeInThisJvm();
+    }
+    return workers.inOwnJvm(
+        request, lease -> lease.isLocal() ? executeInThisJvm() : executeIn(lease.process()));
+  }
+
+  private RunReport executeIn(WorkerProcess worker) throws EnvironmentException, IOException {
+    listener.phase("simulating");
+    try {
+      return new RemoteRun(worker).execute(request, interruptions.interrupted());
+    } finally {
+      listener.ended();
+    }
+  }
+
+  private RunReport executeInThisJvm() throws EnvironmentException, IOException {
     try (SimulatedData data = new SimulatedData()) {
       return execute(data);
     }

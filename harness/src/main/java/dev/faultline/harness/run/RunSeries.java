@@ -31,7 +31,7 @@ public final class RunSeries {
   private volatile boolean interrupted;
 
   /**
-   * Supplies the runs of a series and consumes their results. Both methods are called on the thread
+   * Supplies the runs of a series and consumes their results. All methods are called on the thread
    * that executes the series.
    *
    * @param <T> the result of a run
@@ -46,7 +46,10 @@ public final class RunSeries {
     Optional<Callable<Optional<T>>> next();
 
     /** Consumes the result of a run. Results arrive in the order in which the runs were started. */
-    void accept(T outcome) throws IOException;
+    void accept(T outcome) throws IOException, EnvironmentException;
+
+    /** Called if the series ends with an exception, before it waits for the runs in progress. */
+    default void abort() {}
   }
 
   /**
@@ -83,6 +86,7 @@ public final class RunSeries {
         }
       } catch (Exception e) {
         interrupt();
+        plan.abort();
         throw e;
       }
     }
@@ -93,12 +97,22 @@ public final class RunSeries {
    * cleanly.
    */
   public RunReport execute(Run run) throws EnvironmentException, IOException {
+    return execute(run, Optional.empty());
+  }
+
+  /** Like {@link #execute(Run)}, but simulates unmodified programs in one of {@code workers}. */
+  public RunReport execute(Run run, Workers workers) throws EnvironmentException, IOException {
+    return execute(run, Optional.of(workers));
+  }
+
+  private RunReport execute(Run run, Optional<Workers> workers)
+      throws EnvironmentException, IOException {
     activeRuns.add(run);
     try {
       if (interrupted) {
         run.interrupt();
       }
-      return run.execute();
+      return workers.isPresent() ? run.execute(workers.get()) : run.execute();
     } finally {
       activeRuns.remove(run);
     }
@@ -127,7 +141,7 @@ public final class RunSeries {
   }
 
   /** Blocks until {@code run} has finished, and returns its result or rethrows its exception. */
-  private static <T> T result(Future<T> run) throws IOException, EnvironmentException {
+  public static <T> T result(Future<T> run) throws IOException, EnvironmentException {
     try {
       return Uninterruptibles.getUninterruptibly(run);
     } catch (ExecutionException e) {

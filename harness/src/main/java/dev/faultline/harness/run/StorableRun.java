@@ -5,7 +5,6 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.interpreter.HistoryRecorder;
 import dev.faultline.harness.run.events.RunListener;
-import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.results.RunDirectory;
 import java.io.IOException;
@@ -14,26 +13,24 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated run of unmodified servers within a hunt. If it finds a violation or its verdict is
- * unknown, its results are stored as by {@link Run}, because repeating it would take just as long
- * again. Otherwise its files are deleted.
+ * A simulated run of unmodified servers within a hunt or an experiment. If it finds a violation or
+ * its verdict is unknown, its results are stored as by {@link Run}, because repeating it would take
+ * just as long again. Otherwise its files are deleted.
  */
-public final class StorableRun {
+final class StorableRun {
 
   private final RunRequest request;
   private final RunStore store;
   private final RunDirectory directory;
-  private @Nullable RunReport report;
 
   /**
    * Creates the run's directory.
    *
    * @throws EnvironmentException if results cannot be stored in the request's directory
    */
-  public StorableRun(RunRequest request) throws EnvironmentException {
+  StorableRun(RunRequest request) throws EnvironmentException {
     this.request = request;
     this.store = new RunStore(request, RunListener.SILENT);
     this.directory = store.directory();
@@ -43,7 +40,7 @@ public final class StorableRun {
    * Returns the directory with the run's files; empty if they were deleted because the run was
    * valid, of no interest, or abandoned.
    */
-  public Optional<Path> directory() {
+  Optional<Path> directory() {
     return Files.exists(directory.path()) ? Optional.of(directory.path()) : Optional.empty();
   }
 
@@ -55,7 +52,7 @@ public final class StorableRun {
    * @return the finished run; empty if it was abandoned
    * @throws EnvironmentException if the cluster does not start; its logs are kept
    */
-  public Optional<SimulatedRun> execute(
+  Optional<SimulatedRun> execute(
       CompletableFuture<?> cancellation, Predicate<SimulatedRun> shouldStore)
       throws EnvironmentException, IOException {
     try (SimulatedData data = new SimulatedData()) {
@@ -75,25 +72,9 @@ public final class StorableRun {
     } else {
       write(run.get().history());
       SitesFile.write(directory, run.get().sites());
-      report = store.store(record.orElseThrow(), data, false);
+      var unused = store.store(record.orElseThrow(), data, false);
     }
     return run;
-  }
-
-  /**
-   * Adds {@code message}, attributed to {@code source}, to the run's stored report. Does nothing if
-   * the run was not stored.
-   */
-  public void addNote(String source, String message) throws IOException {
-    if (report != null) {
-      report = report.withWarning(source, message);
-      report.store();
-    }
-  }
-
-  /** Returns the run's report; empty if the run was not stored. */
-  public Optional<RunReport> report() {
-    return Optional.ofNullable(report);
   }
 
   private void write(History history) throws IOException {
@@ -102,6 +83,5 @@ public final class StorableRun {
         file.record(history.event(i));
       }
     }
-    directory.makeLatest();
   }
 }

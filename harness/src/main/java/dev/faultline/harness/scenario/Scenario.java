@@ -443,6 +443,17 @@ public record Scenario(
     return yaml(KEYS.stream().map(this::storedLine));
   }
 
+  /** Returns the command-line text of every key, even if it is empty, to override all defaults. */
+  public SequencedMap<ScenarioKey<?>, String> texts() {
+    SequencedMap<ScenarioKey<?>, String> texts = pluginOptions.texts();
+    KEYS.forEach(key -> texts.put(key, text(key)));
+    return texts;
+  }
+
+  private <T> String text(ScenarioKey<T> key) {
+    return key.format(get(key));
+  }
+
   /** Returns the YAML lines of this scenario, omitting keys that have no effect on it. */
   public Stream<String> usedLines() {
     List<ScenarioKey<?>> workloadKeys = Workloads.options();

@@ -1,6 +1,7 @@
 package dev.faultline.harness.shrink;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.replay.Divergence;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.shrink.ShrinkSearch.Attempts;
@@ -58,6 +59,7 @@ public final class FindingShrinker {
       Path out,
       int realClusterAttempts,
       TimeLimit limit,
+      Workers workers,
       Consumer<String> progress) {
     this.matcher = finding.matcher();
     this.original = finding;
@@ -67,7 +69,7 @@ public final class FindingShrinker {
     this.realClusterAttempts = realClusterAttempts;
     this.limit = limit;
     this.progress = progress;
-    this.runner = new ExperimentRunner(Optional.of(out), limit.expiration());
+    this.runner = new ExperimentRunner(Optional.of(out), workers, limit.expiration());
     this.reproducer = new Reproducer(matcher, candidate, runner);
   }
 

@@ -12,6 +12,8 @@ import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.harness.vary.Variation;
 import dev.faultline.nemeses.plan.FaultPlan;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -66,7 +68,12 @@ final class Reproducer {
    */
   Optional<Reproduction> reproduce(Candidate candidate, int maxRuns, long maxCost)
       throws IOException, EnvironmentException {
-    return reproduce(candidate, maxRuns, simulated ? maxRuns * reproductionNanos : 0, maxCost);
+    // Each further worker tries another seed in the same time.
+    return reproduce(
+        candidate,
+        Math.max(maxRuns, runner.parallelism()),
+        simulated ? maxRuns * reproductionNanos : 0,
+        maxCost);
   }
 
   private Optional<Reproduction> reproduce(
@@ -83,7 +90,7 @@ final class Reproducer {
     try {
       Optional<RunOutcome> found = repetition.find();
       if (found.isPresent()) {
-        reproductionNanos = System.nanoTime() - repetition.lastStartNanos;
+        reproductionNanos = runner.lastRunNanos();
       }
       return found.map(Reproduction::new);
     } catch (UserError unused) {
@@ -135,7 +142,7 @@ final class Reproducer {
     return replayed == null ? Optional.empty() : Divergence.of(stored, replayed);
   }
 
-  /** Returns the number of runs that have been started. */
+  /** Returns the number of runs that have finished. */
   long runs() {
     return runs;
   }
@@ -145,13 +152,13 @@ final class Reproducer {
   }
 
   /** Repeats one candidate until a run has the wanted outcome. */
-  private final class Repetition implements Experiment<Variation> {
+  private final class Repetition implements Experiment<Variation>, Variation {
     private final Candidate candidate;
     private final int maxRuns;
     private final long untilNanos;
     private final Predicate<RunOutcome> isWanted;
-    private int started;
-    private long lastStartNanos;
+    private final long earlierRuns = runs;
+    private int finished;
     private Optional<RunOutcome> found = Optional.empty();
 
     Repetition(Candidate candidate, int maxRuns, long minNanos, Predicate<RunOutcome> isWanted) {
@@ -168,20 +175,22 @@ final class Reproducer {
 
     @Override
     public Optional<Variation> next() {
-      return found.isEmpty() && (started < maxRuns || System.nanoTime() - untilNanos < 0)
-          ? Optional.of(this::nextRun)
+      return found.isEmpty() && (finished < maxRuns || System.nanoTime() - untilNanos < 0)
+          ? Optional.of(this)
           : Optional.empty();
     }
 
-    private Candidate nextRun() {
-      Candidate next =
-          simulated && started > 0
-              ? candidate.withSeed(candidate.scenario().seed().fork("run " + runs))
-              : candidate;
-      started++;
-      runs++;
-      lastStartNanos = System.nanoTime();
-      return next;
+    @Override
+    public List<Variation> forecast(int count) {
+      int remaining = finished < maxRuns ? maxRuns - finished : runner.parallelism();
+      return Collections.nCopies(simulated ? Math.min(count, remaining) : 0, this);
+    }
+
+    @Override
+    public Candidate run(int number) {
+      return simulated && number > 0
+          ? candidate.withSeed(candidate.scenario().seed().fork("run " + (earlierRuns + number)))
+          : candidate;
     }
 
     @Override
@@ -194,6 +203,8 @@ final class Reproducer {
       if (simulated && replayed == null && outcome.candidate().equals(original)) {
         replayed = outcome.history();
       }
+      finished++;
+      runs++;
       if (isWanted.test(outcome)) {
         found = Optional.of(outcome);
       }
@@ -203,6 +214,8 @@ final class Reproducer {
     @Override
     public void recordError(Variation variation, EnvironmentException error)
         throws EnvironmentException {
+      finished++;
+      runs++;
       if (!simulated) {
         throw error;
       }

@@ -1,7 +1,9 @@
 package dev.faultline.harness.vary;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.run.worker.WorkerLostException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** Chooses variations of a run, and evaluates their outcomes. */
@@ -11,8 +13,20 @@ public interface Experiment<V extends Variation> {
   Optional<V> next();
 
   /**
+   * Predicts up to {@code count} results of {@link #next}, beginning with the current one, so that
+   * idle workers can execute them in advance. A wrong prediction wastes a run, but changes no
+   * result.
+   */
+  default List<V> forecast(int count) {
+    return List.of();
+  }
+
+  /**
    * Returns whether an INVALID run may be {@linkplain ExperimentRunner#store stored} later. If so,
    * the experiment must either store its outcome or {@linkplain RunOutcome#discard discard} it.
+   *
+   * <p>This is also called on other threads for runs that execute in advance. Once it has rejected
+   * an outcome, it must not accept it later.
    */
   default boolean shouldRetain(V variation, RunOutcome outcome) {
     return false;
@@ -24,5 +38,10 @@ public interface Experiment<V extends Variation> {
   /** Handles a run that could not be executed. By default, that ends the experiment. */
   default void recordError(V variation, EnvironmentException error) throws EnvironmentException {
     throw error;
+  }
+
+  /** Handles a run that was lost with its worker. That has already been reported to the user. */
+  default void recordLoss(V variation, WorkerLostException error) throws EnvironmentException {
+    recordError(variation, error);
   }
 }

@@ -1,24 +1,22 @@
 package dev.faultline.harness.vary;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.FileTree;
 import dev.faultline.harness.run.Run;
-import dev.faultline.harness.run.RunSeries;
-import dev.faultline.harness.run.SimulatedRun;
-import dev.faultline.harness.run.StorableRun;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.events.RunListener;
-import dev.faultline.harness.run.report.RunReport;
-import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.run.setup.RunSetup;
+import dev.faultline.harness.run.worker.WorkerLostException;
 import dev.faultline.harness.story.NodeEventCollector;
-import dev.faultline.results.ExitCode;
+import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 
 /**
  * Executes the runs of experiments.
@@ -26,12 +24,16 @@ import java.util.function.Predicate;
  * <p>Real runs cannot be repeated, and simulations of unmodified programs are too slow to repeat
  * after the time limit. Both therefore write a directory, which is deleted unless the experiment
  * keeps the run. An in-process simulation is repeated when it is to be stored.
+ *
+ * <p>An experiment sees one run after another. Idle workers execute the runs of its {@linkplain
+ * Experiment#forecast forecast} in advance, so its results do not depend on their number.
  */
 public final class ExperimentRunner {
 
   private final Optional<Path> out;
   private final CompletableFuture<?> cancellation;
-  private final RunSeries series = new RunSeries();
+  private final Workers workers;
+  private long lastRunNanos;
 
   /**
    * Creates a runner.
@@ -40,92 +42,106 @@ public final class ExperimentRunner {
    *     stored
    * @param cancellation abandons the run in progress, and ends every experiment, when it completes
    */
-  public ExperimentRunner(Optional<Path> out, CompletableFuture<?> cancellation) {
+  public ExperimentRunner(Optional<Path> out, Workers workers, CompletableFuture<?> cancellation) {
     this.out = out;
     this.cancellation = cancellation;
-    var unused = cancellation.thenRun(series::interrupt);
+    this.workers = workers;
   }
 
   /** Runs {@code experiment}, and returns whether it was completed in time. */
   public <V extends Variation> boolean run(Experiment<V> experiment)
       throws IOException, EnvironmentException {
-    for (Optional<V> next = experiment.next(); next.isPresent(); next = experiment.next()) {
-      if (cancellation.isDone()) {
-        return false;
-      }
-      V variation = next.get();
-      Path logs = Files.createTempDirectory("faultline-logs");
-      try {
-        Optional<RunOutcome> outcome =
-            execute(
-                variation,
-                logs,
-                run ->
-                    run.verdict() instanceof Verdict.Invalid
-                        && experiment.shouldRetain(variation, run));
-        if (outcome.isEmpty()) {
+    try (Execution<V> execution = new Execution<>(experiment)) {
+      for (Optional<V> next = experiment.next(); next.isPresent(); next = experiment.next()) {
+        if (cancellation.isDone() || !execution.runOnce(next.get())) {
           return false;
         }
-        experiment.record(variation, outcome.get());
-      } catch (EnvironmentException e) {
-        if (cancellation.isDone()) {
-          return false; // The nodes were interrupted while they started.
+      }
+      return true;
+    }
+  }
+
+  /** Returns the number of runs that can execute at once. */
+  public int parallelism() {
+    return workers.parallelism();
+  }
+
+  /** Returns the real time that the most recently recorded run took. */
+  public long lastRunNanos() {
+    return lastRunNanos;
+  }
+
+  /** Identifies a run. A run that was started in advance is used only if all three still match. */
+  private record RunKey(Variation variation, int number, Candidate candidate) {}
+
+  /** The state of one experiment while it runs. */
+  private final class Execution<V extends Variation> implements Closeable {
+    private final Experiment<V> experiment;
+    private final Multiset<V> recordedRuns = HashMultiset.create();
+    private final Map<RunKey, PendingRun> pending = new LinkedHashMap<>();
+
+    Execution(Experiment<V> experiment) {
+      this.experiment = experiment;
+    }
+
+    /** Records the next run of {@code variation}. Returns false if it was abandoned. */
+    boolean runOnce(V variation) throws IOException, EnvironmentException {
+      startForecastRuns();
+      try (PendingRun run = pendingRun(variation, recordedRuns.add(variation, 1))) {
+        pending.values().remove(run);
+        Optional<RunOutcome> outcome = run.take();
+        lastRunNanos = run.elapsedNanos();
+        if (outcome.isPresent()) {
+          experiment.record(variation, outcome.get());
+        } else if (cancellation.isDone() || run.failure().isEmpty()) {
+          return false; // Nodes that are interrupted while they start cause a failure too.
+        } else if (run.failure().get() instanceof WorkerLostException lost) {
+          experiment.recordLoss(variation, lost);
+        } else {
+          experiment.recordError(variation, run.failure().get());
         }
-        experiment.recordError(variation, e);
-      } finally {
-        FileTree.delete(logs);
+        return true;
       }
     }
-    return true;
-  }
 
-  /** Returns empty if the run was abandoned. */
-  private Optional<RunOutcome> execute(
-      Variation variation, Path logs, Predicate<RunOutcome> shouldRetain)
-      throws IOException, EnvironmentException {
-    Candidate candidate = variation.nextRun();
-    try (RunSetup setup = candidate.prepare(out.orElse(Path.of("")))) {
-      RunRequest request = setup.request();
-      if (request.simulator().isEmpty()) {
-        return runOnCluster(candidate, request, shouldRetain);
+    private void startForecastRuns() throws IOException {
+      if (experiment.forecast(1).isEmpty()) {
+        return;
       }
-      if (request.simulatesPrograms() && out.isPresent()) {
-        return simulateInDirectory(candidate, request, shouldRetain);
+      workers.expect(workers.finishedRuns());
+      if (parallelism() > 1) {
+        Multiset<V> numbers = HashMultiset.create(recordedRuns);
+        // Twice as many, so that one slow run does not leave the other workers idle.
+        for (V variation : experiment.forecast(2 * parallelism())) {
+          pendingRun(variation, numbers.add(variation, 1)).startInBackground();
+        }
       }
-      return SimulatedRun.of(request.with(variation.watch()), logs, cancellation)
-          .map(run ->
-              RunOutcome.of(candidate, run, out.isEmpty() ? Optional.of(logs) : Optional.empty()));
     }
-  }
 
-  private Optional<RunOutcome> runOnCluster(
-      Candidate candidate, RunRequest request, Predicate<RunOutcome> shouldRetain)
-      throws IOException, EnvironmentException {
-    RunReport report = series.execute(new Run(request, RunListener.SILENT));
-    RunOutcome outcome = RunOutcome.of(candidate, report);
-    if (shouldRetain.test(outcome)) {
-      return Optional.of(outcome.storedAs(report, new NodeEventCollector()));
+    private PendingRun pendingRun(V variation, int number) throws IOException {
+      RunKey key = new RunKey(variation, number, variation.run(number));
+      PendingRun run = pending.get(key);
+      if (run == null) {
+        run =
+            new PendingRun(
+                key.candidate,
+                variation.watch(),
+                out,
+                outcome ->
+                    outcome.verdict() instanceof Verdict.Invalid
+                        && experiment.shouldRetain(variation, outcome),
+                workers,
+                cancellation);
+        pending.put(key, run);
+      }
+      return run;
     }
-    FileTree.delete(report.directory().path());
-    return report.exitCode() == ExitCode.INTERRUPTED ? Optional.empty() : Optional.of(outcome);
-  }
 
-  private Optional<RunOutcome> simulateInDirectory(
-      Candidate candidate, RunRequest request, Predicate<RunOutcome> shouldRetain)
-      throws IOException, EnvironmentException {
-    NodeEventCollector nodeEvents = NodeEventCollector.of(request);
-    StorableRun storable = new StorableRun(request.with(nodeEvents));
-    try {
-      return storable
-          .execute(
-              cancellation,
-              run -> shouldRetain.test(RunOutcome.of(candidate, run, Optional.empty())))
-          .map(run -> RunOutcome.of(candidate, run, Optional.empty()))
-          .map(
-              run -> storable.report().map(report -> run.storedAs(report, nodeEvents)).orElse(run));
-    } finally {
-      if (storable.report().isEmpty() && storable.directory().isPresent()) {
-        FileTree.delete(storable.directory().get());
+    @Override
+    public void close() throws IOException {
+      pending.values().forEach(PendingRun::cancel);
+      for (PendingRun run : pending.values()) {
+        run.close();
       }
     }
   }

@@ -5,8 +5,11 @@ import dev.faultline.harness.system.NodeWatch;
 /** One way to change a run. */
 public interface Variation {
 
-  /** Returns the configuration of the next run with this change. Called once for each run. */
-  Candidate nextRun();
+  /**
+   * Returns the configuration of run {@code number} of this variation, counted from 0. It has no
+   * side effects.
+   */
+  Candidate run(int number);
 
   /** Returns an observer that may suppress the simulator's faults, in runs that are not stored. */
   default NodeWatch watch() {

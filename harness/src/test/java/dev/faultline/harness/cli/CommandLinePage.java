@@ -210,6 +210,9 @@ final class CommandLinePage {
             List.of("`JAVA_HOME`", "The JDK to use."),
             List.of("`FAULTLINE_HEAP`", "Maximum heap size of Faultline's JVM. Default: `2g`."),
             List.of(
+                "`FAULTLINE_WORKERS`",
+                "Maximum number of simulated runs in parallel, unless `--threads` is given. Default: the number of cores."),
+            List.of(
                 "`FAULTLINE_LOG`",
                 "Level of Faultline's own log on standard error, such as `info`. Default: `error`."),
             List.of(

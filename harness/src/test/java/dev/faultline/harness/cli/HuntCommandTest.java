@@ -4,12 +4,15 @@ import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import dev.faultline.harness.hunt.HuntFile;
+import dev.faultline.harness.hunt.HuntRecord;
 import dev.faultline.results.RunSummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -143,12 +146,12 @@ class HuntCommandTest {
   @Test
   void partsAreMergedIntoOneHunt() throws Exception {
     String part = huntInto("part-1", "--shard", "1/2");
-    String none = huntInto("part-2", "--shard-index", "1/2");
+    String rest = huntInto("part-2", "--shard-index", "1/2");
     String whole = huntInto("whole");
-    Ran merged = run("hunt", "merge", none, part, "--out", directory.resolve("merged").toString());
+    Ran merged = run("hunt", "merge", rest, part, "--out", directory.resolve("merged").toString());
     assertThat(merged.status()).isEqualTo(1);
     assertThat(merged.out()).contains("3 runs in ", "continue   ./faultline hunt --resume --out ");
-    assertThat(kept(directory.resolve("merged"))).isEqualTo(kept(Path.of(whole)));
+    assertThat(results(directory.resolve("merged"))).isEqualTo(results(Path.of(whole)));
 
     assertThat(run("hunt", "merge", part, "--out", part).err())
         .contains("contains one of the shards");
@@ -156,11 +159,16 @@ class HuntCommandTest {
     assertThat(half.err()).contains("missing shards: [2/2]");
   }
 
-  /** Returns all that a hunt keeps but how long it took. */
-  private static List<String> kept(Path hunt) throws IOException {
-    return Files.readAllLines(hunt.resolve("hunt.json")).stream()
-        .filter(line -> !line.contains("huntedMillis"))
-        .toList();
+  /** Returns a hunt's results, without its time and its corpus, of which each shard has its own. */
+  private static List<Object> results(Path hunt) throws IOException {
+    HuntRecord record = HuntFile.read(hunt).record();
+    return List.of(
+        record.totals().operations(),
+        record.totals().lastRunNumber(),
+        record.coveragePoints(),
+        record.exercised(),
+        record.evidence(),
+        Set.copyOf(record.findings()));
   }
 
   private String huntInto(String name, String... part) {

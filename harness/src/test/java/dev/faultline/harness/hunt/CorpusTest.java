@@ -16,8 +16,6 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Branch;
-import dev.faultline.results.campaign.Shard;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +32,7 @@ class CorpusTest {
 
   private final Corpus corpus = new Corpus();
 
-  private static HuntedRun run(long number, Map<String, Long> combinations) {
+  static HuntedRun run(long number, Map<String, Long> combinations) {
     return run(number, combinations, Map.of());
   }
 
@@ -67,8 +65,8 @@ class CorpusTest {
 
   @Test
   void laterRunsFollowOneThatGotWhereNoneHadBeen() {
-    corpus.add(run(1, Map.of("a, then b", 5 * MILLI, "b, then a", 7 * MILLI + 1)));
-    corpus.add(run(2, Map.of("a, then b", 3 * MILLI)));
+    add(run(1, Map.of("a, then b", 5 * MILLI, "b, then a", 7 * MILLI + 1)));
+    add(run(2, Map.of("a, then b", 3 * MILLI)));
     assertThat(followed(65, 164))
         .hasSizeBetween(30, 70)
         .allSatisfy(options ->
@@ -84,7 +82,7 @@ class CorpusTest {
     for (int number = 1; number <= 4; number++) {
       long length = List.of(3L, 7L, 5L, 7L).get(number - 1);
       GuidanceValue near = new GuidanceValue(length, 10, true);
-      corpus.add(run(number, Map.of(), Map.of("queue", new BestGuidance(near, number * MILLI))));
+      add(run(number, Map.of(), Map.of("queue", new BestGuidance(near, number * MILLI))));
     }
     assertThat(corpus.activeEntries())
         .extracting(Corpus.CorpusEntry::number, Corpus.CorpusEntry::atMillis)
@@ -118,7 +116,7 @@ class CorpusTest {
       }
       HuntedRun made = run(number, Map.of(), isTold ? Map.of("backlog", nearest) : Map.of());
       made.generatedOptions().putAll(options);
-      corpus.add(made);
+      corpus.add(number, made);
     }
   }
 
@@ -148,53 +146,42 @@ class CorpusTest {
 
   @Test
   void aLeadThatLedNowhereIsGivenUp() {
-    corpus.add(run(1, Map.of("a, then b", 5L)));
+    add(run(1, Map.of("a, then b", 5L)));
     assertThat(followed(322, 400)).isEmpty();
-    corpus.add(run(320, Map.of()));
+    add(run(320, Map.of()));
     assertThat(corpus.activeEntries()).hasSize(1);
-    corpus.add(run(321, Map.of()));
+    add(run(321, Map.of()));
     assertThat(corpus.activeEntries()).isEmpty();
   }
 
   @Test
   void runsThatMayBeMadeSideBySideDoNotFollowEachOther() {
-    corpus.add(run(1, Map.of("a, then b", 5L)));
+    add(run(1, Map.of("a, then b", 5L)));
     assertThat(followed(2, 64)).isEmpty();
   }
 
   @Test
   void aBlockBeginsWithoutTheLeadsOfOthers() {
-    corpus.add(run(Corpus.BLOCK_SIZE, Map.of("a, then b", 5L)));
+    add(run(Corpus.BLOCK_SIZE, Map.of("a, then b", 5L)));
     assertThat(followed(Corpus.BLOCK_SIZE + 65, Corpus.BLOCK_SIZE + 100)).isEmpty();
-    corpus.add(run(Corpus.BLOCK_SIZE + 1, Map.of("a, then b", 5L)));
+    add(run(Corpus.BLOCK_SIZE + 1, Map.of("a, then b", 5L)));
     assertThat(corpus.activeEntries())
         .extracting(Corpus.CorpusEntry::number)
         .containsExactly(Corpus.BLOCK_SIZE + 1L);
   }
 
   @Test
-  void everyRunIsMadeByOnePart() {
-    List<Long> all = new ArrayList<>();
-    for (int number = 1; number <= 3; number++) {
-      Shard part = new Shard(number, 3);
-      LongStream.iterate(
-              Corpus.next(0, part), n -> n <= 9 * Corpus.BLOCK_SIZE, n -> Corpus.next(n, part))
-          .forEach(all::add);
-      assertThat(all).hasSize(number * 3 * Corpus.BLOCK_SIZE);
-    }
-    assertThat(all)
-        .containsExactlyInAnyOrderElementsOf(
-            LongStream.rangeClosed(1, 9 * Corpus.BLOCK_SIZE).boxed().toList());
-  }
-
-  @Test
   void aRunThatFollowedAnotherMayBeFollowedItself() {
     HuntedRun deeper = run(1, Map.of("a, then b", 5 * MILLI));
     deeper.generatedOptions().put(SimulatorFaultOptions.BRANCH, "2ms@0x1");
-    corpus.add(deeper);
+    add(deeper);
     assertThat(followed(65, 70))
         .isNotEmpty()
         .allSatisfy(options ->
             assertThat(options.get(SimulatorFaultOptions.BRANCH)).matches("2ms@0x0*1,6ms@0x.*"));
+  }
+
+  private void add(HuntedRun run) {
+    corpus.add(run.number(), run);
   }
 }

@@ -122,19 +122,11 @@ class HuntTest {
 
   @Tag("nightly")
   @Test
-  void partsMakeTheRunsThatTheWholeMakes() throws Exception {
-    int end = Corpus.BLOCK_SIZE;
-    Corpus reached =
-        new Corpus(List.of("something that no run of the next block has reached"), null, List.of());
-    List<HuntedRun> whole = new ArrayList<>();
-    create(SHORT, end + 3, false, whole::add).run(2, Shard.UNSHARDED, end, reached);
+  void aShardExecutesItsShareOfTheRuns() throws Exception {
+    List<HuntedRun> whole = hunt(SHORT, 4, false, 2);
     List<HuntedRun> second = new ArrayList<>();
-    create(SHORT, end + 3, false, second::add).run(2, new Shard(2, 40), 0, new Corpus());
-    assertThat(second).extracting(HuntedRun::number).containsExactly(end + 1L, end + 2L, end + 3L);
-    assertThat(histories(second)).isEqualTo(histories(whole));
-    List<HuntedRun> third = new ArrayList<>();
-    create(SHORT, end + 3, false, third::add).run(2, new Shard(3, 40), 0, new Corpus());
-    assertThat(third).isEmpty();
+    create(SHORT, 4, false, second::add).run(2, new Shard(2, 2), 0, new Corpus());
+    assertThat(histories(second)).isEqualTo(histories(List.of(whole.get(1), whole.get(3))));
   }
 
   @Tag("nightly")

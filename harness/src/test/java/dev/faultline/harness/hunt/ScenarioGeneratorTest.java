@@ -64,13 +64,17 @@ class ScenarioGeneratorTest {
     }
   }
 
-  /** A hunt executes the typed values, whereas its reproduce command has their text. */
+  /**
+   * A hunt executes the typed values, whereas its workers and reproduce commands have their text.
+   */
   @Test
   void typedOptionsAndTheirTextGiveTheSameScenario() {
     ScenarioGenerator generator = ScenarioGenerator.of(GivenOptions.NONE);
     for (int i = 0; i < DRAWS; i++) {
       GivenOptions typed = generator.generate(new Seed(i));
-      assertThat(Scenario.resolve(typed))
+      Scenario scenario = Scenario.resolve(typed);
+      assertThat(scenario)
+          .isEqualTo(Scenario.resolve(GivenOptions.ofOptions(scenario.texts())))
           .isEqualTo(Scenario.resolve(GivenOptions.ofOptions(typed.texts())));
     }
   }

@@ -111,10 +111,11 @@ class SiteSearchTest {
             .toList();
 
     assertThat(runs).hasSizeBetween(150, 250);
+    assertThat(runs).map(run -> run.get(Scenario.SEED)).doesNotHaveDuplicates();
     assertThat(atDefrag).hasSizeGreaterThan(runs.size() * 9 / 10).hasSizeLessThan(runs.size());
     assertThat(atDefrag)
         .allSatisfy(run -> {
-          assertThat(run).containsEntry(LoadSettings.RATE, "100").containsEntry(Scenario.SEED, new Seed(1).toString());
+          assertThat(run).containsEntry(LoadSettings.RATE, "100");
           assertThat(failpoints(run).getFirst().failpoint().call()).isBetween(1, 2);
           assertThat(failpoints(run).getFirst().failpoint().isOptional()).isTrue();
         });

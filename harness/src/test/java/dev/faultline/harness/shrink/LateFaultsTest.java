@@ -3,6 +3,7 @@ package dev.faultline.harness.shrink;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.SimulatorFeature;
@@ -46,7 +47,9 @@ class LateFaultsTest {
     var matcher = new FindingMatcher(run.history(), run.results());
     var reproducer =
         new Reproducer(
-            matcher, candidate, new ExperimentRunner(Optional.empty(), limit.expiration()));
+            matcher,
+            candidate,
+            new ExperimentRunner(Optional.empty(), Workers.single(), limit.expiration()));
 
     Reproduction smallest =
         new ShrinkSearch(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
@@ -70,7 +71,7 @@ class ReductionsTest {
         new Reproducer(
             new FindingMatcher(run.history(), run.results()),
             original,
-            new ExperimentRunner(Optional.empty(), new CompletableFuture<>()));
+            new ExperimentRunner(Optional.empty(), Workers.single(), new CompletableFuture<>()));
 
     assertThat(reproducer.hasOtherCause(original)).isFalse();
     assertThat(

@@ -5,6 +5,7 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.hunt.Hunt;
 import dev.faultline.harness.hunt.HuntedRun;
 import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -86,7 +87,9 @@ final class ShrunkRuns {
     FindingMatcher matcher = new FindingMatcher(run.run().history(), run.run().results());
     var reproducer =
         new Reproducer(
-            matcher, candidate, new ExperimentRunner(Optional.empty(), new CompletableFuture<>()));
+            matcher,
+            candidate,
+            new ExperimentRunner(Optional.empty(), Workers.single(), new CompletableFuture<>()));
     Reproduction first = reproducer.reproduce(candidate, FIRST_TRIES, Long.MAX_VALUE).orElseThrow();
     TimeLimit limit = new TimeLimit(time);
     var attempts = new ShrinkSearch.Attempts(1, 16);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.run.Workers;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
@@ -32,7 +33,7 @@ class TimeLimitTest {
         new Experiment<Variation>() {
           @Override
           public Optional<Variation> next() {
-            return Optional.of(() -> endless);
+            return Optional.of(number -> endless);
           }
 
           @Override
@@ -41,7 +42,9 @@ class TimeLimitTest {
           }
         };
 
-    assertThat(new ExperimentRunner(Optional.empty(), limit.expiration()).run(experiment))
+    assertThat(
+            new ExperimentRunner(Optional.empty(), Workers.single(), limit.expiration())
+                .run(experiment))
         .isFalse();
     assertThat(limit.isExpired()).isTrue();
   }

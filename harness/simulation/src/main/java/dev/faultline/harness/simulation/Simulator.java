@@ -1,6 +1,7 @@
 package dev.faultline.harness.simulation;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.system.Narrator;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -42,6 +44,14 @@ public interface Simulator {
 
   /** Returns whether runs require a JVM with patched JDK classes, and this JVM is not one. */
   boolean needsPatchedJvm();
+
+  /**
+   * Identifies the host directory that a run with {@code seed} needs; empty if any will do. A run
+   * that finds it in use takes another, whose path can change the history.
+   */
+  default OptionalInt scratchFolderNumber(Seed seed) {
+    return OptionalInt.empty();
+  }
 
   /** Returns the wall-clock time at which every run starts. */
   Instant epoch();

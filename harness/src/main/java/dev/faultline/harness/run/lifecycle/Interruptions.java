@@ -33,13 +33,8 @@ public final class Interruptions {
   }
 
   /** Returns a future that completes exceptionally when the user interrupts the run. */
-  CompletableFuture<Void> interrupted() {
+  public CompletableFuture<Void> interrupted() {
     return interrupted;
-  }
-
-  /** Registers the child JVM that executes the run, so that an interruption terminates it too. */
-  public void registerChildJvm(Process jvm) {
-    var unused = interrupted.whenComplete((unused2, unused3) -> jvm.destroy());
   }
 
   /**

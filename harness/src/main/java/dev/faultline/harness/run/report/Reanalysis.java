@@ -13,6 +13,7 @@ import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.FinishedRun;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary;
@@ -79,6 +80,29 @@ public final class Reanalysis {
             results,
             verdict,
             ExitCode.of(verdict)));
+  }
+
+  /**
+   * Returns the report that a run of {@code scenario} has just stored, without checking it again.
+   */
+  public static RunReport asStored(Path path, Scenario scenario) throws IOException {
+    RunDirectory directory = new RunDirectory(path);
+    FinishedRun run =
+        FinishedRun.read(directory)
+            .orElseThrow(() -> new IOException("the results could not be written to " + path));
+    Verdict verdict =
+        switch (run.summary().verdict()) {
+          case "VALID" -> Verdict.valid();
+          case "INVALID" -> Verdict.invalid();
+          default -> Verdict.unknown(String.valueOf(run.summary().reason()));
+        };
+    return new RunReport(
+        facts(directory, scenario),
+        directory,
+        run.history(),
+        run.results(),
+        verdict,
+        ExitCode.ofStatus(run.summary().exitCode()));
   }
 
   /**

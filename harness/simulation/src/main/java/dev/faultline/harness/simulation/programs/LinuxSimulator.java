@@ -1,6 +1,7 @@
 package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulationContext;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -38,6 +40,11 @@ public record LinuxSimulator(
   @Override
   public boolean needsPatchedJvm() {
     return clients.needsPatchedJvm();
+  }
+
+  @Override
+  public OptionalInt scratchFolderNumber(Seed seed) {
+    return OptionalInt.of(ScratchFolder.numberOf(seed));
   }
 
   @Override

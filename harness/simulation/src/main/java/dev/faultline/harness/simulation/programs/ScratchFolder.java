@@ -129,10 +129,19 @@ public final class ScratchFolder implements AutoCloseable {
       isSwept = true;
     }
     Path base = parentDirectory();
-    int first = FIRST_SEED_FOLDER_NUMBER + Math.floorMod(seed.value(), SEED_FOLDER_COUNT);
+    int first = numberOf(seed);
     LockedFolder parent = lockFirstFree(number -> seedFolder(base, number), first);
     latestParent = base;
     return new ScratchFolder(recreateRunFolder(parent.folder).toRealPath(), parent);
+  }
+
+  static int numberOf(Seed seed) {
+    return FIRST_SEED_FOLDER_NUMBER + Math.floorMod(seed.value(), SEED_FOLDER_COUNT);
+  }
+
+  /** Deletes the files of Linux programs whose simulating JVM was killed. */
+  public static void sweepAbandoned() throws IOException {
+    sweep(parentDirectory());
   }
 
   /** Opens a directory that can outlive a run, because it does not occupy the path of a seed. */

@@ -1,4 +1,4 @@
-package dev.faultline.harness.cli;
+package dev.faultline.harness.run;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
@@ -21,7 +21,8 @@ public final class HarnessLogging {
 
   private HarnessLogging() {}
 
-  static void configure() {
+  /** Replaces the configuration of this JVM. */
+  public static void configure() {
     if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
       return;
     }

@@ -1,0 +1,106 @@
+package dev.faultline.harness.hunt;
+
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.results.campaign.Shard;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+
+/**
+ * Chooses the runs of one shard of a hunt. Not thread-safe.
+ *
+ * <p>Runs are dealt to the shards in turn. A run's <em>position</em> counts only those of its
+ * shard. A run may be guided by earlier ones, but never by the last few, which may still be
+ * executing. That lag depends only on the position, so the runs are the same with any number of
+ * threads or workers.
+ */
+final class RunPlanner {
+  // The lag limits the parallelism, but it also delays guidance. Hunts of unmodified programs may
+  // have only a few runs, so their lag starts small and grows.
+  private static final int MIN_PROGRAM_LAG = 4;
+  private static final int MAX_PROGRAM_LAG = 32;
+  private static final int RUNS_PER_LAG_STEP = 4;
+
+  /**
+   * A run that is ready to start.
+   *
+   * @param guidedOptions its options if it follows an earlier run; empty if they are to be
+   *     generated
+   */
+  record PlannedRun(long number, Seed seed, Optional<GivenOptions> guidedOptions) {}
+
+  /** What a hunt has learnt from its runs, and how it aims at call sites. */
+  record Guidance(Corpus corpus, SiteCoverage sites, SiteSearch siteSearch) {}
+
+  private final Seed seed;
+  private final Shard shard;
+  private final Guidance guidance;
+  private final boolean runsPrograms;
+  private final long lastPosition;
+  private final Deque<PlannedRun> ready = new ArrayDeque<>();
+  private long finishedPosition;
+  private long plannedPosition;
+
+  /** Plans the shard's runs with numbers above {@code lastFinished}, up to {@code lastNumber}. */
+  RunPlanner(
+      Seed seed,
+      Shard shard,
+      long lastFinished,
+      long lastNumber,
+      Guidance guidance,
+      boolean runsPrograms) {
+    this.seed = seed;
+    this.shard = shard;
+    this.guidance = guidance;
+    this.runsPrograms = runsPrograms;
+    this.lastPosition = runsUpTo(lastNumber, shard);
+    this.finishedPosition = runsUpTo(lastFinished, shard);
+    this.plannedPosition = finishedPosition;
+    planAhead();
+  }
+
+  private static long runsUpTo(long number, Shard shard) {
+    return Math.floorDiv(number - shard.number(), shard.shardCount()) + 1;
+  }
+
+  /** Returns the next run; empty if there is none, or an earlier one must finish first. */
+  Optional<PlannedRun> next() {
+    return Optional.ofNullable(ready.poll());
+  }
+
+  /** Adds a finished run. Runs must be added in order. */
+  void add(HuntedRun run) {
+    guidance.corpus.add(++finishedPosition, run);
+    guidance.sites.add(run);
+    planAhead();
+  }
+
+  long unfinishedRuns() {
+    return lastPosition - finishedPosition;
+  }
+
+  private void planAhead() {
+    while (plannedPosition < lastPosition
+        && plannedPosition - finishedPosition < lag(plannedPosition + 1)) {
+      long position = ++plannedPosition;
+      long number = (position - 1) * shard.shardCount() + shard.number();
+      Seed runSeed = seed.fork("run " + number);
+      ready.add(
+          new PlannedRun(
+              number,
+              runSeed,
+              guidance
+                  .corpus
+                  .chooseBranch(position, runSeed, lag(position))
+                  .or(() ->
+                      guidance.siteSearch.targetedOptions(position, runSeed, guidance.sites))));
+    }
+  }
+
+  private int lag(long position) {
+    return runsPrograms
+        ? Math.clamp(position / RUNS_PER_LAG_STEP, MIN_PROGRAM_LAG, MAX_PROGRAM_LAG)
+        : Corpus.MAX_LAG_RUNS;
+  }
+}

@@ -1,0 +1,22 @@
+package dev.faultline.harness.run;
+
+import dev.faultline.harness.simulation.InjectedFault;
+import dev.faultline.harness.simulation.Tracer;
+import dev.faultline.harness.system.NodeEvent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A tracer that suppresses some of the simulator's random faults, and ignores all events.
+ *
+ * @param only the one fault to suppress; null for all of that kind
+ */
+public record FaultSuppressor(InjectedFault.Kind kind, @Nullable InjectedFault only)
+    implements Tracer {
+  @Override
+  public boolean allows(InjectedFault fault) {
+    return only == null ? fault.kind() != kind : !only.equals(fault);
+  }
+
+  @Override
+  public void onEvent(NodeEvent event) {}
+}

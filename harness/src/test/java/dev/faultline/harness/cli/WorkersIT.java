@@ -1,0 +1,67 @@
+package dev.faultline.harness.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.faultline.results.RunDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Kills the processes of a hunt that needs a worker. */
+@Tag("nightly")
+class WorkersIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+  @TempDir Path directory;
+
+  @Test
+  void aKilledWorkerCostsOneRunAndAKilledHuntLeavesNoWorker() throws Exception {
+    assumeTrue(Runtime.version().feature() == 25, "the Java simulator needs Java 25");
+    List<String> command = new ArrayList<>(HarnessProcess.JVM);
+    command.addAll(
+        List.of(
+            "hunt",
+            "--system=raft-server",
+            "--threads=1",
+            "--runs=2",
+            "--seed=1",
+            "--duration=100h",
+            "--every=1h",
+            "--out=" + directory));
+    Path screen = directory.resolve("screen.txt");
+    Process hunt =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(screen.toFile())
+            .start();
+    try {
+      await().atMost(TIMEOUT).until(() -> runDirectories() == 1);
+      hunt.children().forEach(ProcessHandle::destroyForcibly);
+      await().atMost(TIMEOUT).until(() -> runDirectories() == 2);
+      assertThat(screen).content().contains("run 1: the run was lost").doesNotContain("INVALID");
+
+      ProcessHandle replacement = hunt.children().findFirst().orElseThrow();
+      hunt.destroyForcibly();
+      await().atMost(TIMEOUT).until(() -> !replacement.isAlive());
+      assertThat(runDirectories()).as("only the lost run is kept").isOne();
+    } finally {
+      hunt.destroyForcibly();
+    }
+  }
+
+  /** Counts the runs whose first node has started. */
+  private long runDirectories() throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.filter(entry -> Files.exists(new RunDirectory(entry).logs("n1"))).count();
+    }
+  }
+}
