@@ -30,7 +30,8 @@ import picocli.CommandLine.Spec;
       ServerBenchmark.class,
       SimulationBenchmark.class,
       UnmodifiedBenchmark.class,
-      LinuxBenchmark.class
+      LinuxBenchmark.class,
+      HuntBenchmark.class
     })
 public final class BenchCommand implements Runnable, MaintainersCommand {
 
