@@ -240,7 +240,8 @@ final class CampaignCommand extends FaultlineCommand {
               cells, maxDuration.multipliedBy((long) selectedShard.shardCount() * parallelism()));
     }
     Duration needed =
-        CampaignTime.estimateFirstRound(cells).dividedBy((long) selectedShard.shardCount() * parallelism());
+        CampaignTime.estimateFirstRound(cells)
+            .dividedBy((long) selectedShard.shardCount() * parallelism());
     if (budget.filter(limit -> limit.compareTo(needed) < 0).isPresent()) {
       screen.note(
           "one run of each configuration takes about %s, more than the time limit; the campaign cannot pass unless all of them run"

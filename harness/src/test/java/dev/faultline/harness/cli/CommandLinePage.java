@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import static dev.faultline.harness.cli.ReferencePage.code;
 import static dev.faultline.harness.cli.ReferencePage.markdown;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.results.ExitCode;
@@ -167,9 +168,11 @@ final class CommandLinePage {
     page.text("`hunt --json` and `hunt merge --json` print one object with these members:");
     Map<String, String> members = new LinkedHashMap<>();
     for (var member : HuntSummary.Document.class.getRecordComponents()) {
+      JsonProperty stored = member.getAccessor().getAnnotation(JsonProperty.class);
+      String name = stored == null ? member.getName() : stored.value();
       members.put(
-          code(member.getName()),
-          switch (member.getName()) {
+          code(name),
+          switch (name) {
             case "version" -> "The version of this format, 1.";
             case "verdict" -> "`VALID`, `INVALID` or `UNKNOWN`, matching the exit code.";
             case "seed" -> "The seed of the hunt.";
@@ -191,7 +194,7 @@ final class CommandLinePage {
                 "The numbers of [call sites](../how-to/failpoints.md#hunts) `seen` and `hit` by a failpoint, and the names of those `notHit`. Only for unmodified servers.";
             case "findings" ->
                 "One object for each kind of finding, violations first, with `verdict`, `kind`, its identifiers (`ids`), `summary`, the number of `runs`, and the commands that reproduce the shortest run (`again`). If that run is stored, `directory` and `report` give its paths.";
-            default -> throw new AssertionError("describe the member " + member.getName());
+            default -> throw new AssertionError("describe the member " + name);
           });
     }
     page.definitions(members);
