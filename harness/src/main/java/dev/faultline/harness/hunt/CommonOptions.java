@@ -64,11 +64,7 @@ final class CommonOptions implements Strategy {
 
   private static final int REQUESTS_ONE_IN = 8;
 
-  /** Every workload that a strategy may choose. */
-  static final List<String> ALL_WORKLOADS =
-      Stream.concat(WORKLOADS.stream(), Stream.of(REQUESTS)).distinct().toList();
-
-  /** One in this many runs of the bundled server is a {@linkplain #configureLongRun long} one. */
+  /** One in this many in-process runs is a {@linkplain #configureLongRun long} one. */
   private static final int LONG_ONE_IN = 24;
 
   @Override
@@ -99,16 +95,16 @@ final class CommonOptions implements Strategy {
     run.choose(READERS, random, 0, 50, 50, 90);
     run.setText(
         ClusterSettings.ARGUMENTS,
-        space.isBundledServer() ? RunDraft.pickOne(space.tuningArguments(), random) : "");
+        space.isInProcess() ? RunDraft.pickOne(space.tuningArguments(), random) : "");
     run.heartbeatsPerTimeout =
-        RunDraft.pickOne(List.of(5, 10, 10, 25), random); // etcd requires at least five.
+        RunDraft.pickOne(List.of(5, 10, 10, 25), random); // Servers commonly reject fewer.
     run.concurrentKeys = RunDraft.pickOne(List.of(1, 4, 4, 12), random);
     run.set(Workloads.WORKLOAD, RunDraft.pickOne(WORKLOADS, random));
     if (space.workloads().containsKey(REQUESTS)
         && run.random(REQUESTS).nextInt(REQUESTS_ONE_IN) == 0) {
       run.set(Workloads.WORKLOAD, REQUESTS);
     }
-    if (!space.isBundledServer()) {
+    if (!space.isInProcess()) {
       focusOnCrashes(run, random);
     } else if (random.nextInt(LONG_ONE_IN) == 0) {
       configureLongRun(run);

@@ -3,7 +3,6 @@ package dev.faultline.harness.hunt;
 import static dev.faultline.nemeses.fault.StandardFault.KILL;
 import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
 import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
-import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientRouting;
@@ -12,6 +11,7 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.system.HuntProfile;
 import dev.faultline.harness.system.Variants.SnapshotRule;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Failpoint.Action;
@@ -25,6 +25,7 @@ import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.EndCondition;
 import dev.faultline.nemeses.plan.FailpointText;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -46,6 +47,11 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
   /** The same for Java servers, whose drivers send one write at a time on each connection. */
   private static final int JAVA_WRITE_RATE = 125;
 
+  private static final Duration DEFAULT_SNAPSHOT_GAP = Duration.ofSeconds(45);
+
+  /** The time in which the node falls behind for the second time, and catches up. */
+  private static final Duration SECOND_LAG_TIME = Duration.ofSeconds(25);
+
   @Override
   public void apply(RunDraft run) {
     RandomGenerator random = run.random("lagging node");
@@ -57,7 +63,8 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
     run.set(
         LoadSettings.CLIENTS, ClientRouting.PINNED); // Watchers must stay with the node that lags.
     run.set(LoadSettings.RATE, 100.0);
-    run.set(ClusterSettings.ELECTION, ofMillis(500));
+    HuntProfile profile = run.space().variants().profile();
+    run.set(ClusterSettings.ELECTION, Collections.min(Themes.electionTimeouts(profile)));
     run.heartbeatsPerTimeout = 5;
     if (random.nextInt(4) > 0) { // Otherwise any workload, so that snapshots also hold leases.
       run.chooseWorkload(random, List.of("watch"));
@@ -68,7 +75,8 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
         List.of(new FaultSpec(PARTITION, PartitionShape.ISOLATE_ONE)),
         List.of(new FaultSpec(PAUSE, Target.ONE)),
         List.of(new FaultSpec(KILL, Target.ONE)));
-    int rate = run.space().isLinuxProgram() ? WRITE_RATE : JAVA_WRITE_RATE;
+    int rate =
+        profile.writeRate().orElse(run.space().isLinuxProgram() ? WRITE_RATE : JAVA_WRITE_RATE);
     int seconds = 1 + Math.ceilDiv(rule.writes(), rate);
     run.set(FaultSettings.FAULT_DURATION, ofSeconds(seconds));
     if (rule.writes() < MANY_WRITES) {
@@ -89,7 +97,7 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
       run.set(LoadSettings.DURATION, ofSeconds(5L * seconds / 2));
     }
     if (random.nextInt(REPEATED_ONE_IN) == 0 && mayStallRenames(run.space())) {
-      lagTwice(run, random);
+      lagTwice(run, profile.snapshotGap().orElse(DEFAULT_SNAPSHOT_GAP), random);
     }
   }
 
@@ -105,10 +113,11 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
    * until the end of the workload. The second snapshot then overtakes the first. A leader may keep
    * its log for a while after it has sent a snapshot, so the partitions are far apart.
    */
-  private static void lagTwice(RunDraft run, RandomGenerator random) {
+  private static void lagTwice(RunDraft run, Duration gap, RandomGenerator random) {
+    Duration duration = gap.plus(SECOND_LAG_TIME);
     run.setFaults(List.of(PARTITION.on("n2")));
-    run.set(FaultSettings.EVERY, ofSeconds(45));
-    run.set(LoadSettings.DURATION, ofSeconds(70));
+    run.set(FaultSettings.EVERY, gap);
+    run.set(LoadSettings.DURATION, duration);
     run.set(LoadSettings.RATE, 10.0);
     Failpoint stall =
         new Failpoint(
@@ -118,8 +127,7 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
             random.nextInt(1, 3),
             /* isOptional= */ true);
     run.set(
-        FaultSettings.FAILPOINT,
-        List.of(new FailpointText(stall, "n2", Duration.ZERO, ofSeconds(70))));
+        FaultSettings.FAILPOINT, List.of(new FailpointText(stall, "n2", Duration.ZERO, duration)));
     run.pin(FaultSettings.FINAL_RESTART, false); // The stalled thread must get to continue.
   }
 }

@@ -144,7 +144,12 @@ final class RunDraft {
 
   /** Sets the workload to one of {@code names} that the hunt may use, if there is any. */
   void chooseWorkload(RandomGenerator random, List<String> names) {
-    List<String> usable = names.stream().filter(space.workloads()::containsKey).toList();
+    List<String> declared = space.variants().profile().workloads();
+    List<String> usable =
+        names.stream()
+            .filter(space.workloads()::containsKey)
+            .filter(name -> declared.isEmpty() || declared.contains(name))
+            .toList();
     if (!usable.isEmpty()) {
       set(Workloads.WORKLOAD, pickOne(usable, random));
     }

@@ -48,7 +48,7 @@ public final class ScenarioGenerator {
           SimulatorFault.CRASH_AFTER_WRITE,
           SimulatorFault.STATIC_FIELD_RACES);
 
-  private static final List<SimulatorFault> BUNDLED_SERVER_FAULTS =
+  private static final List<SimulatorFault> IN_PROCESS_FAULTS =
       List.of(
           SimulatorFault.IDLE_CLIENTS,
           SimulatorFault.CRASH_AFTER_WRITE,
@@ -73,8 +73,8 @@ public final class ScenarioGenerator {
     all.add(space.variants());
     all.add(CorruptionStrategy::fitNodes);
     all.add(new CorruptionStrategy());
-    if (space.isLinuxProgram()) {
-      all.add(new Themes());
+    if (space.variants().usesThemes(space.isLinuxProgram())) {
+      all.add(new Themes(space.variants().profile()));
     }
     Roles roles = RoleTargets.rolesOf(space);
     all.add(RoleTargets.of(roles, space::allows));
@@ -233,8 +233,8 @@ public final class ScenarioGenerator {
    */
   private List<SimulatorFault> simulatorFaults(RunDraft run) {
     RandomGenerator random = run.random("asked for");
-    List<SimulatorFault> all = space.isBundledServer() ? BUNDLED_SERVER_FAULTS : JAVA_SERVER_FAULTS;
-    int oneIn = space.isBundledServer() ? 4 : 2;
+    List<SimulatorFault> all = space.isInProcess() ? IN_PROCESS_FAULTS : JAVA_SERVER_FAULTS;
+    int oneIn = space.isInProcess() ? 4 : 2;
     return all.stream()
         .filter(unused -> random.nextInt(oneIn) == 0)
         .filter(

@@ -25,6 +25,7 @@ import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.FaultProvider;
+import dev.faultline.harness.system.HuntProfile;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.nemeses.fault.CustomFault;
@@ -110,7 +111,9 @@ record SearchSpace(
         faults.isEmpty()
             && requested.text(FaultSettings.FAULTS).isEmpty()
             && requested.text(FaultSettings.PLAN).isEmpty(),
-        isLinuxProgram && !faults.isEmpty() ? diskFaults(requested, scenario, faults) : List.of(),
+        variants.usesThemes(isLinuxProgram) && !faults.isEmpty()
+            ? diskFaults(requested, scenario, faults)
+            : List.of(),
         RunSetup.isSimulatedInProcess(scenario)
             ? RunSetup.querySimulator(scenario, Simulator::variants)
             : List.of(),
@@ -190,7 +193,7 @@ record SearchSpace(
       GivenOptions requested, Scenario scenario, GivenOptions given) {
     Map<String, Set<String>> workloads = new TreeMap<>();
     if (given.text(Workloads.WORKLOAD).isEmpty()) {
-      for (String workload : new TreeSet<>(CommonOptions.ALL_WORKLOADS)) {
+      for (String workload : new TreeSet<>(HuntProfile.WORKLOADS)) {
         if (supportsWorkloadOption(requested, Workloads.WORKLOAD, workload)) {
           Scenario candidate =
               Scenario.resolve(simulated(requested).with(Workloads.WORKLOAD, workload));
@@ -233,8 +236,8 @@ record SearchSpace(
     return options.withValue(ClusterSettings.CLUSTER, ClusterKind.SIMULATED);
   }
 
-  /** Returns whether the system is an in-process server that declares tunings, like ours. */
-  boolean isBundledServer() {
+  /** Returns whether the system runs in the in-process simulator. */
+  boolean isInProcess() {
     return !tuningArguments.isEmpty();
   }
 

@@ -9,6 +9,7 @@ import dev.faultline.harness.run.setup.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.system.HuntProfile;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.Variants;
 import dev.faultline.harness.system.Variants.Setting;
@@ -31,8 +32,10 @@ import java.util.stream.Stream;
  *
  * @param settings the usable settings, each with the one name that the program accepts
  * @param snapshotRule the first usable rule, if there is any
+ * @param profile the weights and timings that the system declares
  */
-record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRule)
+record SystemVariants(
+    List<Setting> settings, Optional<SnapshotRule> snapshotRule, HuntProfile profile)
     implements Strategy {
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
@@ -96,7 +99,8 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
         settings,
         declared.snapshotRules().stream()
             .filter(rule -> rule.arguments().stream().allMatch(isAccepted))
-            .findFirst());
+            .findFirst(),
+        declared.profile());
   }
 
   private static Stream<String> values(Setting setting) {
@@ -156,6 +160,11 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
     }
   }
 
+  /** Returns whether runs get {@link Themes}. Linux programs do even without a profile. */
+  boolean usesThemes(boolean isLinuxProgram) {
+    return isLinuxProgram || !profile.equals(HuntProfile.NONE);
+  }
+
   /** Returns the run options that are variants. */
   List<ScenarioKey<?>> keys() {
     return settings.stream()
@@ -171,7 +180,8 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
             .filter(setting ->
                 other.settings.stream().anyMatch(each -> each.names().equals(setting.names())))
             .toList(),
-        snapshotRule.filter(unused -> snapshotRule.equals(other.snapshotRule)));
+        snapshotRule.filter(unused -> snapshotRule.equals(other.snapshotRule)),
+        profile);
   }
 
   @Override

@@ -12,9 +12,12 @@ import static dev.faultline.nemeses.fault.StandardFault.SLOW;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
+import com.google.common.collect.ImmutableMultiset;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.system.HuntProfile;
+import dev.faultline.harness.system.HuntProfile.Theme;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Failpoint.Action;
 import dev.faultline.nemeses.Failpoint.Timing;
@@ -24,62 +27,50 @@ import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FailpointText;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.time.Duration;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Gives each run of a Linux program a <em>theme</em>: faults, timings and a load that together
- * provoke one class of bugs. Choosing each option independently would rarely give such a
- * combination, and these runs take seconds each.
+ * Gives each run a <em>theme</em>: faults, timings and a load that together provoke one class of
+ * bugs. Choosing each option independently would rarely give such a combination, and runs of
+ * unmodified servers take seconds each. The weights and timings come from the system's profile.
  */
-final class Themes implements Strategy {
+record Themes(HuntProfile profile) implements Strategy {
 
-  /**
-   * A class of runs.
-   *
-   * @param weight its frequency, relative to the other themes that apply
-   */
-  private record Theme(
-      int weight, Predicate<RunDraft> applies, BiConsumer<RunDraft, RandomGenerator> configure) {}
+  // Changing a default changes the runs that a seed gives for every system that relies on it.
 
-  private static final List<Theme> THEMES =
-      List.of(
-          new Theme(4, run -> true, Themes::crashes),
-          new Theme(3, run -> run.space().diskFaults().contains(POWER_CUT), Themes::powerCuts),
-          new Theme(2, run -> run.space().allows(KILL), Themes::idleCrashes),
-          new Theme(3, run -> isReplicated(run, RESET), Themes::badLinks),
-          new Theme(2, run -> isReplicated(run, PAUSE), Themes::staleLeaders),
-          new Theme(1, run -> isReplicated(run, KILL), Themes::elections),
-          new Theme(1, Themes::hasLeases, Themes::leases));
+  private static final List<Theme> DEFAULT_THEMES =
+      ImmutableMultiset.<Theme>builder()
+          .addCopies(Theme.CRASHES, 4)
+          .addCopies(Theme.POWER_CUTS, 3)
+          .addCopies(Theme.IDLE_CRASHES, 2)
+          .addCopies(Theme.BAD_LINKS, 3)
+          .addCopies(Theme.STALE_LEADERS, 2)
+          .addCopies(Theme.ELECTIONS, 1)
+          .addCopies(Theme.LEASES, 1)
+          .build()
+          .asList();
 
-  /**
-   * The workloads, repeated according to their weight. Watches observe every change on every node,
-   * so they notice the most.
-   */
-  private static final List<String> WORKLOADS =
-      List.of(
-          "watch",
-          "watch",
-          "watch",
-          "watch",
-          "watch",
-          "watch",
-          "watch",
-          "register",
-          "register",
-          "register",
-          "append",
-          "requests",
-          "requests",
-          "discovery",
-          "lock",
-          "election",
-          "queue");
+  /** Watches observe every change on every node, so they notice the most. */
+  private static final List<String> DEFAULT_WORKLOADS =
+      ImmutableMultiset.<String>builder()
+          .addCopies("watch", 7)
+          .addCopies("register", 3)
+          .add("append")
+          .addCopies("requests", 2)
+          .add("discovery", "lock", "election", "queue")
+          .build()
+          .asList();
+
+  private static final List<Integer> DEFAULT_RATES = List.of(100, 200);
+  private static final List<Duration> DEFAULT_DURATIONS =
+      Stream.of(6, 6, 8).map(Duration::ofSeconds).toList();
+  private static final List<Duration> DEFAULT_ELECTION_TIMEOUTS =
+      Stream.of(500, 500, 1_000).map(Duration::ofMillis).toList();
+  private static final Duration DEFAULT_SHORT_ELECTION_TIMEOUT = Duration.ofMillis(200);
 
   /** The workloads whose clients rely on leases. */
   private static final List<String> LEASE_WORKLOADS = List.of("discovery", "election", "lock");
@@ -88,17 +79,54 @@ final class Themes implements Strategy {
   public void apply(RunDraft run) {
     RandomGenerator random = run.random("theme");
     run.choose(ClusterSettings.NODES, random, 3, 3, 3, 5);
-    run.chooseWorkload(random, WORKLOADS);
-    run.choose(LoadSettings.RATE, random, 100.0, 200.0);
-    run.choose(LoadSettings.DURATION, random, ofSeconds(6), ofSeconds(6), ofSeconds(8));
+    run.chooseWorkload(random, orDefault(profile.workloads(), DEFAULT_WORKLOADS));
+    run.set(
+        LoadSettings.RATE,
+        RunDraft.pickOne(orDefault(profile.rates(), DEFAULT_RATES), random).doubleValue());
+    run.set(
+        LoadSettings.DURATION,
+        RunDraft.pickOne(orDefault(profile.durations(), DEFAULT_DURATIONS), random));
     run.chooseClientsPerNode(random, 2, 4, 4);
-    run.choose(ClusterSettings.ELECTION, random, ofMillis(500), ofMillis(500), ofSeconds(1));
+    run.set(ClusterSettings.ELECTION, RunDraft.pickOne(electionTimeouts(profile), random));
     run.heartbeatsPerTimeout = RunDraft.pickOne(List.of(5, 5, 10), random);
-    List<Theme> weighted = new ArrayList<>();
-    THEMES.stream()
-        .filter(theme -> theme.applies().test(run))
-        .forEach(theme -> weighted.addAll(Collections.nCopies(theme.weight(), theme)));
-    RunDraft.pickOne(weighted, random).configure().accept(run, random);
+    List<Theme> usable =
+        orDefault(profile.themes(), DEFAULT_THEMES).stream()
+            .filter(theme -> applies(theme, run))
+            .toList();
+    switch (usable.isEmpty() ? Theme.CRASHES : RunDraft.pickOne(usable, random)) {
+      case CRASHES -> crashes(run, random);
+      case POWER_CUTS -> powerCuts(run, random);
+      case IDLE_CRASHES -> idleCrashes(run, random);
+      case BAD_LINKS -> badLinks(run, random);
+      case STALE_LEADERS -> staleLeaders(run, random);
+      case ELECTIONS -> elections(run, random);
+      case LEASES -> leases(run, random);
+    }
+  }
+
+  /** Returns the usual election timeouts of a system. */
+  static List<Duration> electionTimeouts(HuntProfile profile) {
+    return orDefault(profile.electionTimeouts(), DEFAULT_ELECTION_TIMEOUTS);
+  }
+
+  private Duration shortElectionTimeout() {
+    return profile.shortElectionTimeout().orElse(DEFAULT_SHORT_ELECTION_TIMEOUT);
+  }
+
+  private static <T> List<T> orDefault(List<T> declared, List<T> defaults) {
+    return declared.isEmpty() ? defaults : declared;
+  }
+
+  private static boolean applies(Theme theme, RunDraft run) {
+    return switch (theme) {
+      case CRASHES -> true;
+      case POWER_CUTS -> run.space().diskFaults().contains(POWER_CUT);
+      case IDLE_CRASHES -> run.space().allows(KILL);
+      case BAD_LINKS -> isReplicated(run, RESET);
+      case STALE_LEADERS -> isReplicated(run, PAUSE);
+      case ELECTIONS -> isReplicated(run, KILL);
+      case LEASES -> hasLeases(run);
+    };
   }
 
   private static boolean isReplicated(RunDraft run, FaultKind allowedFault) {
@@ -116,13 +144,13 @@ final class Themes implements Strategy {
    * Nodes crash often under a light load. Under a heavier one, the next request would overwrite the
    * intermediate state of background work, such as a compaction.
    */
-  private static void idleCrashes(RunDraft run, RandomGenerator random) {
+  private void idleCrashes(RunDraft run, RandomGenerator random) {
     run.isNearlyIdle = true;
     if (random.nextInt(4) > 0) { // Only this workload compacts often.
       run.chooseWorkload(random, List.of("watch"));
     }
     run.choose(LoadSettings.RATE, random, 20.0, 40.0);
-    run.set(ClusterSettings.ELECTION, ofMillis(200));
+    run.set(ClusterSettings.ELECTION, shortElectionTimeout());
     run.setFaults(specs(KILL));
     run.set(FaultSettings.EVERY, ofMillis(700));
     run.set(FaultSettings.FAULT_DURATION, ofMillis(100));
@@ -182,8 +210,8 @@ final class Themes implements Strategy {
   }
 
   /** Nodes restart so quickly that the election in which they voted is still in progress. */
-  private static void elections(RunDraft run, RandomGenerator random) {
-    run.set(ClusterSettings.ELECTION, ofMillis(200));
+  private void elections(RunDraft run, RandomGenerator random) {
+    run.set(ClusterSettings.ELECTION, shortElectionTimeout());
     run.chooseFaults(
         random, List.of(KILL.any(), new FaultSpec(SLOW, Target.ALL)), specs(KILL, PARTITION));
     run.set(FaultSettings.EVERY, ofMillis(500));

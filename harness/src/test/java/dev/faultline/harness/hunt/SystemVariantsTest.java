@@ -8,8 +8,10 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.Variants.SnapshotRule;
 import java.io.IOException;
@@ -149,6 +151,68 @@ class SystemVariantsTest {
   @CsvSource({"node: [3], did you mean", "nodes: [30], 30"})
   void aWrongRunOptionIsReportedWithItsPosition(String variant, String message) {
     assertThatThrownBy(() -> runs(javaSystem("variants: {" + variant + "}")))
+        .isInstanceOf(UserError.class)
+        .hasMessageContaining("store.yaml:7:")
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void runsHaveTheThemesAndTimingsOfTheSystemFile() throws IOException {
+    GivenOptions given =
+        javaSystem(
+"""
+hunt:
+  themes: {bad-links: 2, elections: 1, crashes: 0}
+  rates: 33
+  durations: [11s]
+  election-timeouts: [3s, 7s]
+  short-election-timeout: 900ms
+""");
+
+    assertThat(runs(given))
+        .extracting(run ->
+            String.join(
+                " ",
+                run.get(LoadSettings.RATE),
+                run.get(LoadSettings.DURATION),
+                run.get(ClusterSettings.ELECTION)))
+        .containsOnly("33 11s 3s", "33 11s 7s", "33 4s 900ms");
+  }
+
+  @Test
+  void noThemeChoosesAWorkloadThatTheSystemFileLeavesOut() throws IOException {
+    GivenOptions given =
+        system("program: '{java}'\narguments: [Store]\nhunt: {workloads: {append: 1, lock: 1}}");
+
+    assertThat(runs(given))
+        .extracting(run -> run.get(Workloads.WORKLOAD))
+        .containsOnly("append", "lock");
+  }
+
+  @Test
+  void aNodeLagsForAsLongAsTheSystemNeeds() throws IOException {
+    assertThat(
+            runs(
+                javaSystem(
+                    "snapshot-after: {writes: 50}\nhunt: {write-rate: 10, snapshot-gap: 20s}")))
+        .filteredOn(run -> run.containsKey(FaultSettings.UNTIL))
+        .extracting(
+            run -> run.get(FaultSettings.FAULT_DURATION) + " every " + run.get(FaultSettings.EVERY))
+        .containsOnly("6s every 6s", "6s every 20s");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "themes: {crash: 1}, is not one of crashes",
+    "themes: {crashes: 0}, needs a weight above 0",
+    "workloads: {bank: 1}, is not one of register",
+    "workloads: {lock: 101}, from 0 to 100",
+    "write-rate: 0, from 1 to",
+    "durations: [soon], is not a duration",
+    "snapshot-gap: 0s, is not a duration"
+  })
+  void anInvalidHuntProfileIsReportedWithItsPosition(String entry, String message) {
+    assertThatThrownBy(() -> runs(javaSystem("hunt: {" + entry + "}")))
         .isInstanceOf(UserError.class)
         .hasMessageContaining("store.yaml:7:")
         .hasMessageContaining(message);

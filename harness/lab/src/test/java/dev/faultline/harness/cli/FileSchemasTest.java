@@ -93,6 +93,7 @@ class FileSchemasTest {
       textBlock =
           """
           ''                                          | KEY: x
+          /properties/hunt                            | 'hunt: {KEY: x}'
           /properties/tls                             | 'tls: {KEY: x}'
           /properties/members                         | 'members: {KEY: x}'
           /definitions/step                           | 'setup: [{KEY: x}]'

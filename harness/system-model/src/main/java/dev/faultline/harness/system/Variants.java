@@ -11,9 +11,13 @@ import java.util.List;
  *     is used
  * @param probe arguments that make the program exit at once, with code 0 only if it accepts the
  *     flag that precedes them; empty if every version accepts all flags
+ * @param profile the weights and timings of the runs
  */
 public record Variants(
-    List<Setting> settings, List<SnapshotRule> snapshotRules, List<String> probe) {
+    List<Setting> settings,
+    List<SnapshotRule> snapshotRules,
+    List<String> probe,
+    HuntProfile profile) {
 
   /** The variants of a system that is always configured in the same way. */
   public static final Variants NONE = new Variants(List.of(), List.of(), List.of());
@@ -25,6 +29,11 @@ public record Variants(
     settings = List.copyOf(settings);
     snapshotRules = List.copyOf(snapshotRules);
     probe = List.copyOf(probe);
+  }
+
+  /** Creates variants with the default weights and timings. */
+  public Variants(List<Setting> settings, List<SnapshotRule> snapshotRules, List<String> probe) {
+    this(settings, snapshotRules, probe, HuntProfile.NONE);
   }
 
   /**

@@ -116,7 +116,13 @@ public final class RoleLayout {
     List<String> known = new ArrayList<>(SystemFile.KEYS);
     known.removeAll(
         List.of(
-            ROLES, CLIENTS, "name", "run", VariantsReader.VARIANTS, VariantsReader.SNAPSHOT_AFTER));
+            ROLES,
+            CLIENTS,
+            "name",
+            "run",
+            VariantsReader.VARIANTS,
+            VariantsReader.SNAPSHOT_AFTER,
+            HuntProfileReader.KEY));
     known.addAll(List.of(SYSTEM, COUNT, AFTER));
     YamlNode.Mapping keys = role.value().mapping("the role '" + name + "'", known);
     Optional<YamlNode.Text> system = keys.text(SYSTEM);

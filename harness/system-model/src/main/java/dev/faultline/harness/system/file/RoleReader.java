@@ -62,6 +62,7 @@ record RoleReader(
           OPTIONS,
           VariantsReader.VARIANTS,
           VariantsReader.SNAPSHOT_AFTER,
+          HuntProfileReader.KEY,
           "run",
           "name",
           "version",

@@ -52,6 +52,7 @@ public final class SystemFile {
           VariantsReader.VARIANTS,
           VariantsReader.PROBE,
           VariantsReader.SNAPSHOT_AFTER,
+          HuntProfileReader.KEY,
           SIMULATED_HOSTS,
           SIMULATED_INIT,
           RoleLayout.ROLES,

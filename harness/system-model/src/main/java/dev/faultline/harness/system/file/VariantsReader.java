@@ -38,7 +38,8 @@ final class VariantsReader {
     return new Variants(
         settings,
         snapshotRules(system, options),
-        system.list(PROBE).stream().map(YamlNode.Text::value).toList());
+        system.list(PROBE).stream().map(YamlNode.Text::value).toList(),
+        HuntProfileReader.read(system));
   }
 
   private static Variants.Setting setting(
