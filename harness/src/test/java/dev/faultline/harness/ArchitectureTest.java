@@ -18,6 +18,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import dev.faultline.harness.system.SystemUnderTest;
@@ -104,6 +105,9 @@ class ArchitectureTest {
           .resideInAnyPackage("java..", "org.jspecify.annotations..", "dev.faultline.checkers..");
 
   @ArchTest
+  static final ArchTests GENERAL_CODE_KNOWS_NO_SYSTEM = ArchTests.in(SystemIndependenceRules.class);
+
+  @ArchTest
   static final ArchRule OPERATIONS_AND_GENERATORS_DO_NOT_DEPEND_ON_ETCD =
       ArchRuleDefinition.noClasses()
           .that()
@@ -178,7 +182,7 @@ class ArchitectureTest {
           .whereLayer("etcd")
           .mayOnlyBeAccessedByLayers("file")
           .whereLayer("machine")
-          .mayOnlyBeAccessedByLayers("file", "etcd")
+          .mayOnlyBeAccessedByLayers("file", "etcd", "model")
           .whereLayer("model")
           .mayOnlyBeAccessedByLayers("file", "driver", "etcd")
           .whereLayer("system")

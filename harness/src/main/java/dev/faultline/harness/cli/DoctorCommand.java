@@ -16,8 +16,10 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.programs.NodePrograms;
-import dev.faultline.harness.system.file.EtcdSystem;
+import dev.faultline.harness.system.file.Systems;
 import dev.faultline.harness.system.machine.Program;
+import dev.faultline.harness.system.model.InstalledProgram;
+import dev.faultline.harness.system.model.SystemInfo;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.text.ScreenText;
 import dev.faultline.results.text.ShellCommand;
@@ -147,11 +149,21 @@ final class DoctorCommand extends FaultlineCommand {
     findings.add(checkWritable("results", out));
     findings.add(checkWritable("cleanup records", RunLedger.directory()));
     findings.add(checkFreeSpace());
-    findings.add(checkProgram(EtcdSystem.PROGRAM, "needed for --system etcd without Docker"));
-    findings.add(
-        checkProgram(
-            new Program("etcdctl", "Debian: apt-get install etcd-client"),
-            "useful for querying a node manually"));
+    Systems systems = Systems.ofClassPath();
+    for (SystemInfo info : systems.all()) {
+      systems
+          .named(info.name())
+          .ability(InstalledProgram.class)
+          .ifPresent(installed -> {
+            findings.add(
+                checkProgram(
+                    installed.program(), "needed for --system " + info.name() + " without Docker"));
+            installed
+                .clientTools()
+                .forEach(tool ->
+                    findings.add(checkProgram(tool, "useful for querying a node manually")));
+          });
+    }
     findings.add(checkContainerEngine());
     findings.add(checkDiskFaults());
     findings.add(checkLinuxSimulator());

@@ -15,7 +15,8 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.Simulator;
-import dev.faultline.harness.simulation.bundled.RaftSystem;
+import dev.faultline.harness.system.model.DetectionRates;
+import dev.faultline.harness.system.model.MeasuredDetection;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.FinishedRun;
@@ -96,11 +97,18 @@ record HuntReport(
       new MethodCoverageFile(runsDirectory)
           .summary()
           .ifPresent(text -> lines.add("code coverage: " + text));
-      if (!isInjected
-          && common != null
-          && RunSetup.querySystem(
-              common, system -> !system.hasNamedRoles() && system.driver() instanceof RaftSystem)) {
-        DetectionRates rates = DetectionRates.measured();
+      Optional<DetectionRates> measured =
+          isInjected || common == null
+              ? Optional.empty()
+              : RunSetup.querySystem(
+                  common,
+                  system ->
+                      system
+                          .ability(MeasuredDetection.class)
+                          .filter(unused -> !system.hasNamedRoles())
+                          .map(MeasuredDetection::detectionRates));
+      if (measured.isPresent()) {
+        DetectionRates rates = measured.get();
         lines.add(
             "a hunt of this length typically finds %s of the server's %s injectable bugs"
                 .formatted(

@@ -30,7 +30,7 @@ public record ComparedSystem(
     Optional<String> program,
     Optional<String> arguments) {
 
-  private static final String BUNDLED_SYSTEM = ClusterSettings.SYSTEM.defaultText();
+  private static final String DEFAULT_SYSTEM = ClusterSettings.SYSTEM.defaultText();
 
   private static final Pattern SYNTAX =
       Pattern.compile(
@@ -72,7 +72,7 @@ public record ComparedSystem(
   GivenOptions applyTo(GivenOptions options) {
     Map<ScenarioKey<?>, String> overrides = new HashMap<>();
     overrides.put(ClusterSettings.SYSTEM, system);
-    if (system.equals(BUNDLED_SYSTEM)) {
+    if (system.equals(DEFAULT_SYSTEM)) {
       overrides.put(
           ClusterSettings.PROGRAM, ""); // A common --program is meant for the other systems.
     }

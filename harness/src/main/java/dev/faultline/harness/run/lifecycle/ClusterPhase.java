@@ -19,15 +19,12 @@ import dev.faultline.harness.run.load.HealthClients;
 import dev.faultline.harness.run.report.RunReport;
 import dev.faultline.harness.run.setup.RunRequest;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.system.etcd.EtcdDriver;
-import dev.faultline.harness.system.model.InProcessNodes;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary.HarnessHealth;
 import dev.faultline.results.WallClockAnchor;
 import dev.faultline.results.compare.MetricsCollector;
 import dev.faultline.workloads.client.ClientFactory;
-import dev.faultline.workloads.jetcd.JetcdClientFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -246,22 +243,14 @@ public record ClusterPhase(
     return finished.thenCombine(
         finished.handle((unused, unused2) -> assertionPoller.end()).thenCompose(ended -> ended),
         (defects, unused) ->
-            // How custom clients classify errors is unknown.
             new Result(
                 defects,
-                usesEtcdClient(clients) ? RunReport.etcdErrors() : List.of(),
+                RunReport.errorTable(request.system()),
                 version,
                 environment.health(),
                 List.of(),
                 List.of(),
                 List.of()));
-  }
-
-  /** A simulator replaces or wraps the system's clients, so their class may not show this. */
-  private boolean usesEtcdClient(ClientFactory clients) {
-    return clients instanceof JetcdClientFactory
-        || (!request.system().has(InProcessNodes.class)
-            && request.system().driver() instanceof EtcdDriver);
   }
 
   /**

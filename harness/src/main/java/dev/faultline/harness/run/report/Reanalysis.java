@@ -12,6 +12,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SystemChoice;
+import dev.faultline.harness.system.file.Systems;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.RunDirectory;
@@ -176,10 +177,14 @@ public final class Reanalysis {
     if (Files.exists(directory.resultsJson())) {
       return RunResults.read(directory.resultsJson()).errorTable();
     }
-    return scenario.cluster().plugins().isEmpty()
-            && !(scenario.system() instanceof SystemChoice.UserFile)
-        ? RunReport.etcdErrors()
-        : List.of();
+    if (!(scenario.system() instanceof SystemChoice.Registered)) {
+      return List.of();
+    }
+    try {
+      return RunReport.errorTable(Systems.ofClassPath().named(scenario.cluster().system()));
+    } catch (IllegalArgumentException unused) {
+      return List.of(); // The system came from a plugin, which checking a history does not need.
+    }
   }
 
   /**

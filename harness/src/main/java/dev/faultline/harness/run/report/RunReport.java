@@ -12,6 +12,8 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.harness.run.events.NemesisEvents;
+import dev.faultline.harness.system.model.ErrorRules;
+import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.results.CycleDiagrams;
 import dev.faultline.results.ExitCode;
@@ -27,7 +29,6 @@ import dev.faultline.results.VersionTimeline;
 import dev.faultline.results.page.RunPage;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ShellCommand;
-import dev.faultline.workloads.etcd.ErrorTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -177,9 +178,13 @@ public record RunReport(
     CycleDiagrams.replace(directory.cycles(), results);
   }
 
-  /** Returns the rules by which the etcd client distinguishes definite from indefinite errors. */
-  public static List<ErrorRow> etcdErrors() {
-    return ErrorTable.etcd().rules().stream()
+  /**
+   * Returns the rules by which the system's clients distinguish definite from indefinite errors;
+   * empty if they are unknown.
+   */
+  public static List<ErrorRow> errorTable(SystemDescription system) {
+    return system.ability(ErrorRules.class).stream()
+        .flatMap(rules -> rules.errorRules().stream())
         .map(rule ->
             new ErrorRow(
                 rule.status(),

@@ -281,8 +281,9 @@ record FaultSetup(
         RunSetup.isRequested(StandardFault.MEMBER, scenario)
             ? table.unmet(Capability.MEMBERS)
             : List.of();
-    if (unmetForMembership.contains(Requirement.ETCD_SERVER)) {
-      sentences.add("Among simulated Linux programs, only etcd can change its membership.");
+    if (unmetForMembership.contains(Requirement.EVENT_LOOP_MEMBERSHIP)) {
+      sentences.add(
+          "Among simulated Linux programs, only those whose driver implements EventLoopMembership, such as etcd, can change their membership.");
     }
     if (unmetForMembership.contains(Requirement.MEMBERSHIP)
         && SimulatorChoice.inProcess(system).isEmpty()) {

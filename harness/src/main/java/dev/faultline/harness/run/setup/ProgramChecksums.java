@@ -10,7 +10,7 @@ import dev.faultline.harness.scenario.Checksums;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.harness.system.file.EtcdSystem;
+import dev.faultline.harness.system.model.InstalledProgram;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.results.RunDirectory;
 import java.io.File;
@@ -63,8 +63,8 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     request.scenario().system().file().ifPresent(files::add);
     boolean isLocal =
         cluster.kind() == ClusterKind.PROCESS || cluster.kind() == ClusterKind.SIMULATED;
-    // The bundled server is part of Faultline, whose version a run records anyway.
-    boolean isBundled =
+    // Such a system is part of Faultline or of a plugin, which a run records anyway.
+    boolean isOnClassPath =
         SimulatorChoice.inProcess(request.system()).isPresent()
             && cluster.options().program().isEmpty();
     // A plugin for real processes may create files when it is asked for a command, so it must not
@@ -72,12 +72,12 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     boolean hasKnownCommand =
         cluster.kind() == ClusterKind.SIMULATED
             || request.scenario().system().file().isPresent()
-            || request.system().driver() instanceof EtcdSystem;
-    if (isLocal && !isBundled && hasKnownCommand) {
+            || request.system().has(InstalledProgram.class);
+    if (isLocal && !isOnClassPath && hasKnownCommand) {
       commandArguments(request.system(), cluster.options(), cluster)
           .forEach(argument -> files.addAll(filesIn(argument)));
     } else if (isLocal) {
-      // A build of the bundled server is a directory of jars.
+      // A build can be a directory of jars.
       Stream.of(cluster.options().program(), request.scenario().upgrade().target())
           .flatMap(Optional::stream)
           .map(name -> Path.of(name).toAbsolutePath())

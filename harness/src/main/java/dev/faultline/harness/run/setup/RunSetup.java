@@ -12,11 +12,11 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.simulation.Simulator;
-import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.file.FaultCommandValidator;
 import dev.faultline.harness.system.machine.RunCertificates;
 import dev.faultline.harness.system.model.MembershipChanges;
+import dev.faultline.harness.system.model.ProgramCounterpart;
 import dev.faultline.harness.system.model.RoleQueries;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.Capability;
@@ -358,7 +358,7 @@ public record RunSetup(RunRequest request, List<String> warnings, LoadedSystem s
           "the simulated nodes of "
               + system.name()
               + " have no sockets that test commands could connect to; use --cluster process"
-              + (system.driver() instanceof RaftSystem ? ", or --system raft-server" : ""));
+              + ProgramCounterpart.suggestionFor(system));
     }
     var unused = SimulatorChoice.linuxPrograms();
   }

@@ -7,9 +7,9 @@ import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.UpgradeSettings;
-import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.model.ProgramCounterpart;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.harness.system.model.Upgradable;
 import dev.faultline.nemeses.PlanException;
@@ -101,9 +101,7 @@ final class UpgradeSetup {
       throw new UserError(
           KEY,
           "the simulated nodes of %s have no program to replace; use --cluster process%s"
-              .formatted(
-                  system.name(),
-                  system.driver() instanceof RaftSystem ? ", or --system raft-server" : ""));
+              .formatted(system.name(), ProgramCounterpart.suggestionFor(system)));
     }
     if (platform == Platform.SSH || platform == Platform.EXISTING) {
       throw new UserError(KEY, "upgrades require --cluster process, docker or simulated");

@@ -32,8 +32,8 @@ import static dev.faultline.nemeses.Capability.UPGRADE;
 
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.Timekeeping;
-import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.harness.system.machine.FakeTime;
+import dev.faultline.harness.system.model.EventLoopMembership;
 import dev.faultline.harness.system.model.MembershipChanges;
 import dev.faultline.harness.system.model.StatusReporting;
 import dev.faultline.harness.system.model.SystemDescription;
@@ -56,7 +56,8 @@ public record CapabilityTable(
     STATUS("a system that reports which node is the leader"),
     MEMBERSHIP(
         "a system that defines how to [change its membership](system-files.md#membership-changes)"),
-    ETCD_SERVER("`--system etcd` or `--system raft-server`"),
+    EVENT_LOOP_MEMBERSHIP(
+        "a driver that changes the membership [without threads](../extending.md#abilities-of-a-system), such as that of `etcd` or `raft-server`"),
     PROXIES("`--links proxies`, which `peers: direct` rules out"),
     PACKET_FILTER("`--links packets`, which requires root over SSH"),
     FUSE("`/dev/fuse` with root (or, for processes, `fusermount3`)"),
@@ -107,7 +108,7 @@ public record CapabilityTable(
               List.of(MEMBERS),
               List.of(PROCESS, DOCKER, SSH, IN_PROCESS_SIMULATOR),
               Requirement.MEMBERSHIP),
-          row(List.of(MEMBERS), List.of(LINUX_SIMULATOR), Requirement.ETCD_SERVER),
+          row(List.of(MEMBERS), List.of(LINUX_SIMULATOR), Requirement.EVENT_LOOP_MEMBERSHIP),
           // Each SSH host's support for FUSE is checked when the cluster starts.
           row(List.of(DISK), List.of(SSH, IN_PROCESS_SIMULATOR, JAVA_SIMULATOR, LINUX_SIMULATOR)),
           row(List.of(DISK), List.of(PROCESS), Requirement.FUSE),
@@ -167,7 +168,10 @@ public record CapabilityTable(
     return switch (requirement) {
       case STATUS -> system.has(StatusReporting.class);
       case MEMBERSHIP -> system.abilityOfAnyRole(MembershipChanges.class).isPresent();
-      case ETCD_SERVER -> !system.hasNamedRoles() && system.driver() instanceof EtcdServer;
+      case EVENT_LOOP_MEMBERSHIP ->
+          !system.hasNamedRoles()
+              && system.has(EventLoopMembership.class)
+              && system.has(MembershipChanges.class);
       case PROXIES -> links == LinkBackend.PROXIES;
       case PACKET_FILTER -> links == LinkBackend.PACKETS;
       case FUSE -> DiskFaultSupport.missingPrerequisite(platform.kind()).isEmpty();

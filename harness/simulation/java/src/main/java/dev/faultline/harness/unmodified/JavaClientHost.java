@@ -9,15 +9,16 @@ import dev.faultline.harness.simulation.SimulationContext;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.programs.ClientHost;
 import dev.faultline.harness.simulation.programs.ClientSockets;
-import dev.faultline.harness.simulation.programs.EventLoopEtcdClients;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.etcd.EtcdDriver;
+import dev.faultline.harness.system.model.EventLoopDriver;
 import dev.faultline.harness.system.model.MembershipChanges;
+import dev.faultline.harness.system.model.RoleDescription;
+import dev.faultline.harness.system.model.StatusReporting;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.harness.unmodified.SharedLoader.IsolatedClientLoader;
 import dev.faultline.harness.unmodified.hooks.Hooks;
@@ -132,13 +133,14 @@ final class JavaClientHost extends ClientHost {
             unused -> {});
     process.onThreadStart(); // Keeps the process alive even when all client threads have exited.
     JavaRandomness.resetPoolIds();
-    EventLoopEtcdClients.Calls calls =
-        new EventLoopEtcdClients.Calls(forGrpc(sockets()), addresses);
-    Optional<SystemUnderTest.StatusProbe> eventLoopProbe =
-        addresses.keySet().stream()
-            .flatMap(node -> etcdDriverOf(node).stream())
-            .findFirst()
-            .map(etcd -> etcd.statusProbe(calls));
+    Map<EventLoopDriver, SystemUnderTest.StatusProbe> eventLoopProbes = new LinkedHashMap<>();
+    for (RoleDescription role : system.roles().values()) {
+      eventLoopDriver(role)
+          .filter(unused -> role.has(StatusReporting.class))
+          .ifPresent(driver ->
+              eventLoopProbes.computeIfAbsent(
+                  driver, unused -> driver.statusProbe(forDriver(driver, sockets()), addresses)));
+    }
     probes =
         runNow(() -> {
           // Otherwise it would be created lazily, at an unpredictable time.
@@ -152,9 +154,9 @@ final class JavaClientHost extends ClientHost {
                   isolated,
                   addresses,
                   (role, endpoints) ->
-                      etcdDriverOf(endpoints.keySet().iterator().next()).isPresent()
-                          ? eventLoopProbe.orElseThrow()
-                          : RoleStatusProbe.open(role, endpoints)));
+                      eventLoopDriver(system.roleOf(endpoints.keySet().iterator().next()))
+                          .map(eventLoopProbes::get)
+                          .orElseGet(() -> RoleStatusProbe.open(role, endpoints))));
         });
   }
 
@@ -178,8 +180,9 @@ final class JavaClientHost extends ClientHost {
         .orElse(secured);
   }
 
-  private Optional<EtcdDriver> etcdDriverOf(String node) {
-    return EventLoopEtcdClients.etcd(system.roleOf(node).driver());
+  /** Returns the driver of {@code role} if it runs on the event loop instead of threads. */
+  private static Optional<EventLoopDriver> eventLoopDriver(RoleDescription role) {
+    return role.ability(EventLoopDriver.class).filter(EventLoopDriver::prefersEventLoop);
   }
 
   private ClientSockets sockets() {
@@ -209,7 +212,7 @@ final class JavaClientHost extends ClientHost {
 
   @Override
   public CompletionStage<NodeStatus> status(String node) {
-    return etcdDriverOf(node).isPresent()
+    return eventLoopDriver(system.roleOf(node)).isPresent()
         ? probes().status(node)
         : callOnSimulatedThread(() -> probes().status(node));
   }
@@ -241,8 +244,9 @@ final class JavaClientHost extends ClientHost {
 
   @Override
   public ClientFactory clients(Duration timeout) {
-    if (EventLoopEtcdClients.etcd(system.driver()).isPresent()) {
-      return new EventLoopEtcdClients(forGrpc(sockets()), addresses, timeout);
+    Optional<EventLoopDriver> driver = eventLoopDriver(system.clientRole());
+    if (driver.isPresent()) {
+      return driver.get().clients(forDriver(driver.get(), sockets()), addresses, timeout);
     }
     Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
     addresses.forEach((node, address) -> endpoints.put(node, new ClientEndpoint.Address(address)));

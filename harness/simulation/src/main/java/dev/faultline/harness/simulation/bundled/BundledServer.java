@@ -130,6 +130,11 @@ abstract class BundledServer extends EtcdServer {
   }
 
   @Override
+  public boolean needsThreads() {
+    return true;
+  }
+
+  @Override
   public Timekeeping timekeeping() {
     return Timekeeping.SERVED;
   }

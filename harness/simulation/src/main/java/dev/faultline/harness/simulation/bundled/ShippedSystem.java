@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShippedSystem extends BundledServer {
 
+  static final String NAME = "raft-server";
+
   /** Creates the system without TLS. */
   public ShippedSystem() {
     this(null);
@@ -29,7 +31,7 @@ public final class ShippedSystem extends BundledServer {
 
   @Override
   public String name() {
-    return "raft-server";
+    return NAME;
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.model.EventLoopDriver;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.ClientFactory;
@@ -112,9 +113,9 @@ public abstract class ClientHost implements AutoCloseable {
     return tls.isEmpty() ? plain : new TlsLoop(plain, tls.get(), "http/1.1");
   }
 
-  /** Returns {@code plain} for gRPC clients, with TLS if the run uses it. */
-  public final ClientLoop forGrpc(ClientLoop plain) {
-    return tls.isEmpty() ? plain : new TlsLoop(plain, tls.get(), "h2");
+  /** Returns {@code plain} for the clients of {@code driver}, with TLS if the run uses it. */
+  public final ClientLoop forDriver(EventLoopDriver driver, ClientLoop plain) {
+    return tls.isEmpty() ? plain : new TlsLoop(plain, tls.get(), driver.applicationProtocol());
   }
 
   /**

@@ -11,13 +11,9 @@ import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest.StatusProbe;
 import dev.faultline.harness.system.driver.EventLoopHttp;
-import dev.faultline.harness.system.driver.HttpDriver;
 import dev.faultline.harness.system.driver.HttpReply;
-import dev.faultline.harness.system.driver.NoDriver;
-import dev.faultline.harness.system.etcd.EtcdDriver;
-import dev.faultline.harness.system.etcd.EtcdMembership;
-import dev.faultline.harness.system.etcd.EtcdServer;
-import dev.faultline.harness.system.file.EtcdSystem;
+import dev.faultline.harness.system.model.EventLoopDriver;
+import dev.faultline.harness.system.model.EventLoopMembership;
 import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.harness.system.model.RoleQueries;
 import dev.faultline.harness.system.model.StatusReporting;
@@ -44,8 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs clients and probes directly on the event loop. They use neither threads nor the JDK's
- * sockets, so the JVM need not be patched. Only Faultline's built-in drivers for etcd and HTTP can
- * run in this way.
+ * sockets, so the JVM need not be patched. Each driver must be an {@link EventLoopDriver}.
  */
 public final class EventLoopClientHost extends ClientHost {
 
@@ -71,17 +66,14 @@ public final class EventLoopClientHost extends ClientHost {
 
   /**
    * The virtual time that it takes to start a probe. It equals the time slice of a simulated Java
-   * thread, so that a seed gives the same run of etcd with either kind of client host.
+   * thread, so that a seed gives the same run with either kind of client host.
    */
   private static final long PROBE_START_NANOS = 2_000;
 
   private final SystemDescription system;
-  private final SystemDriver driver;
   private final VirtualScheduler scheduler;
   private final ClientLoop loop = new ClientSockets(network(), () -> NAME);
-  private final ClientLoop httpLoop = forHttp(loop);
-  private final ClientLoop grpcLoop = forGrpc(loop);
-  private final EventLoopHttp secureHttp = new EventLoopHttp(httpLoop);
+  private final EventLoopHttp secureHttp = new EventLoopHttp(forHttp(loop));
   private final EventLoopHttp http = new EventLoopHttp(loop);
   private final Queue<Runnable> waitingProbes = new ArrayDeque<>();
   private Map<String, InetSocketAddress> clients = Map.of();
@@ -91,7 +83,6 @@ public final class EventLoopClientHost extends ClientHost {
   private EventLoopClientHost(SystemDescription system, SimulationContext context) {
     super(context, context.scheduler()::nowNanos);
     this.system = system;
-    this.driver = system.driver();
     this.scheduler = context.scheduler();
   }
 
@@ -100,7 +91,7 @@ public final class EventLoopClientHost extends ClientHost {
     boolean queriesNeedThreads =
         system.ability(RoleQueries.class).stream()
             .flatMap(queries -> queries.targets().values().stream())
-            .anyMatch(target -> !(target.driver() instanceof HttpDriver));
+            .anyMatch(target -> !supportsDriver(target.driver()));
     return supportsDriver(system.driver())
         && !queriesNeedThreads
         && system.roles().values().stream()
@@ -109,11 +100,7 @@ public final class EventLoopClientHost extends ClientHost {
   }
 
   private static boolean supportsDriver(SystemDriver driver) {
-    return driver instanceof EtcdServer
-        ? driver instanceof EtcdSystem
-        : driver instanceof EtcdDriver
-            || driver instanceof HttpDriver
-            || driver instanceof NoDriver;
+    return driver instanceof EventLoopDriver eventDriven && !eventDriven.needsThreads();
   }
 
   @Override
@@ -126,29 +113,24 @@ public final class EventLoopClientHost extends ClientHost {
   }
 
   private StatusProbe statusProbe(RoleDescription role, Map<String, InetSocketAddress> nodes) {
-    return switch (role.driver()) {
-      case EtcdDriver etcd -> etcd.statusProbe(new EventLoopEtcdClients.Calls(grpcLoop, nodes));
-      case HttpDriver httpDriver -> httpDriver.statusProbe(httpLoop, nodes);
-      default -> throw new IllegalStateException(role.driver() + " needs threads");
-    };
+    EventLoopDriver driver = role.ability(EventLoopDriver.class).orElseThrow();
+    return driver.statusProbe(forDriver(driver, loop), nodes);
   }
 
   @Override
   public ClientFactory clients(Duration timeout) {
-    return switch (driver) {
-      case EtcdDriver unused -> new EventLoopEtcdClients(grpcLoop, clients, timeout);
-      case HttpDriver unused ->
-          system.openClients(
-              clients, (each, nodes) -> ((HttpDriver) each).clients(httpLoop, nodes, timeout));
-      case NoDriver none -> none.clients(clients, timeout);
-      default -> throw new IllegalStateException(driver + " needs threads");
-    };
+    return system.openClients(
+        clients,
+        (each, nodes) -> {
+          EventLoopDriver driver = (EventLoopDriver) each;
+          return driver.clients(forDriver(driver, loop), nodes, timeout);
+        });
   }
 
   @Override
   public Membership membership(Map<String, NodeAddresses> nodes) {
-    return EtcdMembership.create(
-        new EventLoopEtcdClients.Calls(grpcLoop, clients), nodes, grpcLoop.scheme() + "://");
+    EventLoopMembership driver = system.ability(EventLoopMembership.class).orElseThrow();
+    return driver.membership(forDriver(driver, loop), clients, nodes);
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.blocking.BlockingClients;
+import dev.faultline.harness.system.model.EventLoopDriver;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
@@ -73,7 +74,7 @@ public record HttpDriver(
     @Nullable SSLContext tls,
     @Nullable Request remove,
     String prefix)
-    implements SystemDriver {
+    implements SystemDriver, EventLoopDriver {
 
   private static final Operation READ = new Operation.Read("");
   private static final Operation WRITE = new Operation.Write("", 0);
@@ -271,6 +272,7 @@ public record HttpDriver(
   }
 
   /** Returns clients that run on {@code loop} instead of threads. They use TLS if it does. */
+  @Override
   public ClientFactory clients(
       ClientLoop loop, Map<String, InetSocketAddress> endpoints, Duration timeout) {
     return new EventLoopHttpClients(this, loop, endpoints, timeout);
@@ -297,6 +299,7 @@ public record HttpDriver(
   }
 
   /** Returns a status probe that runs on {@code loop} instead of threads. */
+  @Override
   public SystemUnderTest.StatusProbe statusProbe(
       ClientLoop loop, Map<String, InetSocketAddress> endpoints) {
     EventLoopHttp http = new EventLoopHttp(loop);

@@ -5,18 +5,23 @@ import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.ErrorRules;
+import dev.faultline.harness.system.model.EventLoopDriver;
 import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.etcd.ErrorTable;
+import dev.faultline.workloads.grpc.ClientLoop;
 import dev.faultline.workloads.jetcd.EtcdScope;
 import dev.faultline.workloads.jetcd.JetcdClientFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** A driver for any system that serves the etcd v3 API. */
-public class EtcdDriver implements SystemDriver {
+public class EtcdDriver implements SystemDriver, EventLoopDriver, ErrorRules {
 
   private final @Nullable SSLContext tls;
 
@@ -46,6 +51,36 @@ public class EtcdDriver implements SystemDriver {
   }
 
   @Override
+  public ClientFactory clients(
+      ClientLoop loop, Map<String, InetSocketAddress> endpoints, Duration timeout) {
+    return new EventLoopEtcdClients(loop, endpoints, timeout);
+  }
+
+  @Override
+  public String applicationProtocol() {
+    return "h2";
+  }
+
+  @Override
+  public boolean prefersEventLoop() {
+    return true;
+  }
+
+  @Override
+  public List<ErrorRules.Rule> errorRules() {
+    return ErrorTable.etcd().rules().stream()
+        .map(rule ->
+            new ErrorRules.Rule(
+                rule.status(),
+                rule.text(),
+                rule.unsentOnly(),
+                rule.code(),
+                rule.definite(),
+                rule.reason()))
+        .toList();
+  }
+
+  @Override
   public Optional<Keyspace> withKeyPrefix(String prefix) {
     return Optional.of(new EtcdKeyspace(new EtcdScope(prefix), tls));
   }
@@ -58,6 +93,12 @@ public class EtcdDriver implements SystemDriver {
   @Override
   public SystemUnderTest.StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
     return statusProbe(new EtcdChannels(endpoints, tls));
+  }
+
+  @Override
+  public SystemUnderTest.StatusProbe statusProbe(
+      ClientLoop loop, Map<String, InetSocketAddress> endpoints) {
+    return statusProbe(new EventLoopAdminTransport(loop, endpoints));
   }
 
   /**

@@ -12,8 +12,10 @@ import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.Variants;
+import dev.faultline.harness.system.VersionedSystem;
 import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.harness.system.machine.Program;
+import dev.faultline.harness.system.model.InstalledProgram;
 import dev.faultline.harness.system.model.SystemDescription;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * packaged in the JAR. This class adds what a system file cannot express: an image that is built on
  * demand, and a check of the binary's version.
  */
-public final class EtcdSystem extends EtcdServer {
+public final class EtcdSystem extends EtcdServer implements VersionedSystem, InstalledProgram {
 
   /** The server's executable. */
   public static final Program PROGRAM =
@@ -85,6 +87,7 @@ public final class EtcdSystem extends EtcdServer {
    * Returns a copy of this system that requires the binary to have the version {@code wanted}, such
    * as 3.4.23.
    */
+  @Override
   public EtcdSystem ofVersion(String wanted) {
     return new EtcdSystem(tls(), wanted);
   }
@@ -132,6 +135,16 @@ public final class EtcdSystem extends EtcdServer {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  @Override
+  public Program program() {
+    return PROGRAM;
+  }
+
+  @Override
+  public List<Program> clientTools() {
+    return List.of(new Program("etcdctl", "Debian: apt-get install etcd-client"));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.faultline.harness.system.file;
 import dev.faultline.harness.Plugins;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.VersionedSystem;
 import dev.faultline.harness.system.model.SystemAdapter;
 import dev.faultline.harness.system.model.SystemDescription;
 import dev.faultline.harness.system.model.SystemInfo;
@@ -160,8 +161,8 @@ public final class Systems {
       if (colon < 0) {
         return found;
       }
-      if (found instanceof EtcdSystem etcd) {
-        return etcd.ofVersion(name.substring(colon + 1));
+      if (found instanceof VersionedSystem versioned) {
+        return versioned.ofVersion(name.substring(colon + 1));
       }
     }
     List<String> choice = new ArrayList<>(names);

@@ -1,7 +1,9 @@
-package dev.faultline.harness.cli;
+package dev.faultline.harness.system.model;
 
-import dev.faultline.results.text.ResourceText;
+import com.google.common.io.Resources;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -9,9 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * How often simulated runs detected each injectable bug of the bundled server. The file format has
- * one tab-separated line per bug: its name, the number of runs that detected it, and the total
- * number of runs.
+ * How often simulated runs detected each injectable bug of a system. The file format has one
+ * tab-separated line per bug: its name, the number of runs that detected it, and the total number
+ * of runs.
  *
  * @param byBug the rates by bug name, in the order in which the bugs are listed
  */
@@ -29,12 +31,16 @@ public record DetectionRates(SequencedMap<String, Rate> byBug) {
     byBug = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(byBug));
   }
 
-  /** Returns the measurements that are bundled with this version of Faultline. */
-  public static DetectionRates measured() {
-    return parse(ResourceText.read(DetectionRates.class, "detection.tsv"));
+  /** Reads the resource {@code name}, relative to {@code owner}. */
+  public static DetectionRates ofResource(Class<?> owner, String name) {
+    try {
+      return parse(Resources.toString(Resources.getResource(owner, name), StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
-  static DetectionRates parse(String text) {
+  public static DetectionRates parse(String text) {
     SequencedMap<String, Rate> byBug = new LinkedHashMap<>();
     text.lines()
         .map(line -> line.split("\t", -1))
@@ -47,7 +53,7 @@ public record DetectionRates(SequencedMap<String, Rate> byBug) {
     Files.writeString(file, text());
   }
 
-  String text() {
+  public String text() {
     StringBuilder text = new StringBuilder();
     byBug.forEach((bug, rate) -> text.append("%s\t%d\t%d\n".formatted(bug, rate.found, rate.runs)));
     return text.toString();

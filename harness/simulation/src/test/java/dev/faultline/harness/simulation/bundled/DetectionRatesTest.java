@@ -1,9 +1,9 @@
-package dev.faultline.harness.cli;
+package dev.faultline.harness.simulation.bundled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.model.DetectionRates;
 import org.junit.jupiter.api.Test;
 
 class DetectionRatesTest {
@@ -23,6 +23,6 @@ class DetectionRatesTest {
   void everyMeasuredDeviationExists() {
     assertThat(new RaftSystem().deviations())
         .extracting(SystemUnderTest.KnownBug::name)
-        .containsAll(DetectionRates.measured().byBug().sequencedKeySet());
+        .containsAll(new RaftSystem().detectionRates().byBug().sequencedKeySet());
   }
 }
