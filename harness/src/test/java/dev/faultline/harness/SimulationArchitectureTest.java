@@ -96,12 +96,12 @@ class SimulationArchitectureTest {
               describe(
                   "makes a set or map of no order", SimulationArchitectureTest::makesUnordered));
 
-  /** Everything else asks the {@code Simulator} that was chosen there. */
+  /** Everything else asks the description of the system, or its {@code Simulator}. */
   @ArchTest
   static final ArchRule THE_SIMULATOR_IS_CHOSEN_IN_ONE_PLACE =
       noClasses()
           .that()
-          .doNotHaveSimpleName("SimulatorChoice")
+          .doNotHaveSimpleName("SystemAdapter")
           .should(
               ArchCondition.from(
                   describe(

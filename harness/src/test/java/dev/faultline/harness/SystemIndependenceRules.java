@@ -54,9 +54,9 @@ final class SystemIndependenceRules {
   private static final DescribedPredicate<JavaClass> MAY_USE_CLIENT =
       named(
           "Workloads", // Lists the built-in workloads.
-"DriverFactory", // Maps each value of 'api' to its driver.
+          "DriverFactory", // Maps each value of 'api' to its driver.
           "SharedLoader"); // Loads a second copy of this driver, which has no class loader of its
-                           // own.
+  // own.
 
   private static final DescribedPredicate<JavaClass> MAY_NAME_SYSTEMS =
       MAY_USE_CLIENT
@@ -66,9 +66,9 @@ final class SystemIndependenceRules {
                   "CompareCommand", // The default of --systems.
                   "KeySweeper", // Ledgers of earlier releases imply etcd.
                   "MetricsCollector", // The documented names under which any system exports
-                                      // metrics.
+                  // metrics.
                   "HistoryCheck")) // Like the checkers, knows the history format of etcd's own
-                                   // tests.
+          // tests.
           .or(resideInAnyPackage("dev.faultline.checkers.."));
 
   /**
