@@ -59,7 +59,7 @@ int main(void) {
     char *m = mmap(0, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, f, 0); memcpy(m, "mapped", 6); SHOW(msync(m, 4096, MS_SYNC));
     SHOW(pread(f, data, 6, 0)); printf("%.6s\n", data); SHOW(munmap(m, 4096));
     SHOW(link("one", "two")); SHOW(symlink("one", "three")); SHOW(readlink("three", data, 99)); SHOW(rename("two", "four"));
-    list("."); SHOW(stat("four", &s)); printf("%lu links\n", s.st_nlink); SHOW(access("one", W_OK)); SHOW(chmod("one", 0400));
+    list("."); SHOW(stat("four", &s)); printf("%lu links\n", s.st_nlink); SHOW(access("one", W_OK)); SHOW(chmod("one", 0600));
     SHOW(unlink("one")); SHOW(unlink("one")); SHOW(stat("three", &s)); SHOW(lstat("three", &s)); SHOW(rmdir("../folder"));
     SHOW(write(f, "gone, but open", 14)); SHOW(close(f)); SHOW(close(f)); SHOW(write(f, "x", 1));
     int d = open(".", O_RDONLY | O_DIRECTORY); SHOW(read(d, data, 9)); SHOW(fsync(d)); SHOW(openat(d, "four", O_WRONLY | O_TRUNC) >= 0); SHOW(fstatat(d, "four", &s, 0)); printf("%ld\n", s.st_size);

@@ -217,7 +217,7 @@ public final class ConformanceBenchmark extends LabCommand {
     Path data = Files.createDirectory(log.resolveSibling("data"));
     System.exit(
         new SingleProgram("n1", launch, List.of(), data, log)
-            .run(Duration.ofDays(1), unused -> {})
+            .run(Duration.ofDays(1), unused -> {}, unused -> {})
             .orElse(1));
   }
 }

@@ -136,16 +136,13 @@ final class LinuxMachine implements NodeMachine {
     node = started;
     missed = null;
     disk.onProgramStart();
+    ProgramInvocation portable = PortableInvocation.of(program, view);
     try {
       simulation.onTracerThread(() -> {
         try {
           simulation
               .lifecycle()
-              .start(
-                  started,
-                  program.command(),
-                  program.environment(view.directories().home()),
-                  setup.dataDirectory());
+              .start(started, portable.command(), portable.environment(), setup.dataDirectory());
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }
@@ -177,6 +174,7 @@ final class LinuxMachine implements NodeMachine {
       last.nondeterminism()
           .forEach(reason -> context.events().mayNotReproduce(setup.node() + ": " + reason));
       last.ignoredFeatures().forEach(context.events()::featureIgnored);
+      last.hostFiles().forEach(context.events()::usedHostFile);
       knownProbes.addAll(last.refusals().survivedProbes());
     }
   }

@@ -1,6 +1,7 @@
 package dev.faultline.harness.linux;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.linux.fs.DirectoryAliases;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.PrivateDirectories;
 import dev.faultline.harness.linux.syscalls.Syscalls;
@@ -51,6 +52,8 @@ public final class LinuxPrograms implements NodePrograms {
     private final SimulationContext context;
     private final LoopbackNetwork network;
     private @Nullable SimulatedKernel simulation;
+    private @Nullable DirectoryAliases aliases;
+    private boolean keepsRealPaths;
     private final List<LinuxMachine> machines = new ArrayList<>();
     private final Map<String, PrivateDirectories> directories = new LinkedHashMap<>();
     private final Map<String, Set<String>> knownProbes = new LinkedHashMap<>();
@@ -79,6 +82,13 @@ public final class LinuxPrograms implements NodePrograms {
       return machine(setup, SharedPage.COMMAND_SLOT, number - 1);
     }
 
+    @Override
+    public NodeMachine initializationMachine(NodeMachine.Setup setup)
+        throws EnvironmentException, IOException {
+      keepsRealPaths = true;
+      return machine(setup);
+    }
+
     private void createDirectories(NodeMachine.Setup setup) throws IOException {
       Path root = setup.dataDirectory().resolveSibling(setup.node() + ".private");
       directories.put(setup.node(), new PrivateDirectories(root));
@@ -97,11 +107,20 @@ public final class LinuxPrograms implements NodePrograms {
           inputs.addAll(program.namedFiles());
         }
       }
-      return new FileSystemView(
-          HostCheck.require(),
-          nodeDirectories,
-          List.of(setup.dataDirectory(), setup.output()),
-          inputs);
+      if (aliases == null) {
+        aliases = new DirectoryAliases(setup.dataDirectory().toRealPath().resolveSibling("host.d"));
+      }
+      FileSystemView view =
+          new FileSystemView(
+              HostCheck.require(),
+              nodeDirectories,
+              List.of(setup.dataDirectory(), setup.output()),
+              inputs,
+              aliases);
+      if (!keepsRealPaths) {
+        PortableInvocation.addAliases(program, context.inputDirectories(), view);
+      }
+      return view;
     }
 
     private NodeMachine machine(NodeMachine.Setup setup, int slot, int incarnations)

@@ -101,7 +101,7 @@ record OneProgram(String output, int status, Duration time, @Nullable String pos
     return run(folder, seed, watch, options, _ -> {}, command);
   }
 
-  private static OneProgram run(
+  static OneProgram run(
       Path folder,
       long seed,
       NodeWatch watch,

@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * The files that a node's initialization command writes.
@@ -37,6 +39,8 @@ final class InitialData {
 
   /** The reasons why the files may differ between JVMs. */
   private final List<String> nondeterminism = new ArrayList<>();
+
+  private final Set<Path> hostFiles = new LinkedHashSet<>();
 
   private InitialData(ScratchFolder scratch) throws IOException {
     this.scratch = scratch;
@@ -75,6 +79,7 @@ final class InitialData {
   void copyTo(Path directory, ClusterEvents events) throws IOException {
     SparseCopy.copyTree(data, directory);
     nondeterminism.forEach(events::mayNotReproduce);
+    hostFiles.forEach(events::usedHostFile);
   }
 
   private void execute(String node, Launch launch, List<Path> inputs)
@@ -82,7 +87,8 @@ final class InitialData {
     Path logs = Files.createDirectory(scratch.path().resolve("logs"));
     Path log = Files.createFile(logs.resolve("init.log"));
     OptionalInt exit =
-        new SingleProgram(node, launch, inputs, data, log).run(TIMEOUT, nondeterminism::add);
+        new SingleProgram(node, launch, inputs, data, log)
+            .run(TIMEOUT, nondeterminism::add, hostFiles::add);
     if (exit.isEmpty()) {
       throw failure(node, "did not finish within " + TIMEOUT.toMinutes() + " minutes", log);
     }

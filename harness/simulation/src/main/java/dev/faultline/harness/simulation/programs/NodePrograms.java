@@ -17,6 +17,12 @@ public interface NodePrograms {
   /** The Java release for which the implementation is compiled. */
   int MIN_JAVA_VERSION = 25;
 
+  /**
+   * A variable of a launch that lists directories to search after {@code PATH}. The program sees
+   * one more entry in {@code PATH} instead, whatever their number and names.
+   */
+  String FALLBACK_PATH = "FAULTLINE_FALLBACK_PATH";
+
   /** The advice for a Java version on which unmodified programs cannot be simulated. */
   String JAVA_REMEDY =
       "Install JDK 25.0.3 or a later update (https://adoptium.net/temurin/releases/?version=25), and set JAVA_HOME to it.";
@@ -79,6 +85,13 @@ public interface NodePrograms {
 
     /** Creates the machine for a node without starting its program. */
     NodeMachine machine(NodeMachine.Setup setup) throws EnvironmentException, IOException;
+
+    /**
+     * Like {@link #machine}, for a program whose files other simulations will use. It sees the real
+     * paths of its inputs, because it may store them.
+     */
+    NodeMachine initializationMachine(NodeMachine.Setup setup)
+        throws EnvironmentException, IOException;
 
     /**
      * Creates the machine for a one-off program that is not a node, such as a test command.

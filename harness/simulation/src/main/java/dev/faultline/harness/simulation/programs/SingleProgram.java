@@ -37,8 +37,10 @@ public record SingleProgram(String node, Launch launch, List<Path> inputs, Path 
    * timeout}.
    *
    * @param onNondeterminism receives each reason why another run may differ
+   * @param onHostFile receives each file of the host that the program used
    */
-  public OptionalInt run(Duration timeout, Consumer<String> onNondeterminism)
+  public OptionalInt run(
+      Duration timeout, Consumer<String> onNondeterminism, Consumer<Path> onHostFile)
       throws EnvironmentException, IOException {
     VirtualScheduler scheduler = new VirtualScheduler();
     SimulatorFaultRates noFaults = SimulatorFaultRates.CALM;
@@ -48,7 +50,7 @@ public record SingleProgram(String node, Launch launch, List<Path> inputs, Path 
             SEED,
             List.of(),
             noFaults,
-            new Warnings(onNondeterminism),
+            new Events(onNondeterminism, onHostFile),
             NodeWatch.NONE,
             log.resolveSibling(""),
             inputs,
@@ -61,7 +63,7 @@ public record SingleProgram(String node, Launch launch, List<Path> inputs, Path 
     CompletableFuture<Integer> exit = new CompletableFuture<>();
     try (NodePrograms.Machines machines = NodePrograms.require().begin(context, network)) {
       NodeMachine machine =
-          machines.machine(
+          machines.initializationMachine(
               new NodeMachine.Setup(
                   node, launch, data, data, log, clock, exit::complete, () -> {}));
       machine.start();
@@ -78,11 +80,20 @@ public record SingleProgram(String node, Launch launch, List<Path> inputs, Path 
     return exit.isDone() ? OptionalInt.of(exit.join()) : OptionalInt.empty();
   }
 
-  /** Passes warnings on. The other events come from clusters, not from a single machine. */
-  private record Warnings(Consumer<String> listener) implements ClusterEvents {
+  /**
+   * Passes warnings and host files on. The other events come from clusters, not from a single
+   * machine.
+   */
+  private record Events(Consumer<String> onNondeterminism, Consumer<Path> onHostFile)
+      implements ClusterEvents {
     @Override
     public void mayNotReproduce(String reason) {
-      listener.accept(reason);
+      onNondeterminism.accept(reason);
+    }
+
+    @Override
+    public void usedHostFile(Path file) {
+      onHostFile.accept(file);
     }
 
     @Override

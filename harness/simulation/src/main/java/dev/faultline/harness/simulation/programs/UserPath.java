@@ -3,23 +3,26 @@ package dev.faultline.harness.simulation.programs;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import dev.faultline.harness.system.Launch;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Passes the user's {@code PATH} to simulated programs, as real processes inherit it.
+ * Lets simulated programs find what is on the user's {@code PATH}, without showing them that
+ * variable, which would make a run depend on the shell that starts it.
  *
- * <p>The environment is an input of a simulated run. To keep the seeds of a system reproducible
- * from any shell, a system without roles gets the user's {@code PATH} only if that changes which
- * programs its command or start script names.
+ * <p>A directory precedes the standard ones only if it supplies a program that the command or its
+ * scripts name. The other directories are passed in {@link NodePrograms#FALLBACK_PATH}.
  */
 final class UserPath {
 
@@ -32,55 +35,107 @@ final class UserPath {
   private static final Pattern COMMAND =
       Pattern.compile("(?<![\\w./$-])[A-Za-z][\\w.+-]*(?![\\w/=])");
 
+  /** Matches the end of a path that may lead to another script, as in {@code $dir/run.py}. */
+  private static final Pattern FILE = Pattern.compile("/[\\w./+-]+");
+
   private UserPath() {}
 
-  /** Returns {@code launch} with the user's {@code PATH}, unless it sets one itself. */
-  static Launch addTo(Launch launch) {
-    return addTo(launch, System.getenv().getOrDefault(PATH, ""));
+  /**
+   * Returns {@code launch} with access to the user's programs, unless it sets {@code PATH} itself.
+   */
+  static Launch addTo(Launch launch) throws IOException {
+    return addTo(launch, userPath());
   }
 
-  private static Launch addTo(Launch launch, String path) {
-    return launch.environment().containsKey(PATH)
-        ? launch
-        : launch.with(ImmutableMap.of(PATH, String.join(":", directories(path))));
+  static Launch addTo(Launch launch, String path) throws IOException {
+    return with(launch, neededDirectories(launch, path), path);
   }
 
   /** Like {@link #addTo(Launch)}, but only if the program would otherwise find other programs. */
   static Launch addIfNeeded(Launch launch) throws IOException {
-    return addIfNeeded(launch, System.getenv().getOrDefault(PATH, ""));
+    return addIfNeeded(launch, userPath());
+  }
+
+  static Launch addIfNeeded(Launch launch, String path) throws IOException {
+    List<String> needed = neededDirectories(launch, path);
+    return needed.isEmpty() ? launch : with(launch, needed, path);
   }
 
   /** Like {@link #addIfNeeded(Launch)}, for a launch that runs {@code script} through a wrapper. */
   static Launch addIfNeededBy(Path script, Launch launch) throws IOException {
-    return addIfNeededBy(script, launch, System.getenv().getOrDefault(PATH, ""));
+    return addIfNeededBy(script, launch, userPath());
   }
 
   static Launch addIfNeededBy(Path script, Launch launch, String path) throws IOException {
-    Launch direct = new Launch(List.of(script.toString()), ImmutableMap.of());
-    return addIfNeeded(direct, path).equals(direct) ? launch : addTo(launch, path);
+    List<String> needed = neededDirectories(Launch.of(List.of(script.toString())), path);
+    return needed.isEmpty() ? launch : with(launch, needed, path);
   }
 
-  static Launch addIfNeeded(Launch launch, String path) throws IOException {
-    Path program = Path.of(launch.words().getFirst());
-    List<String> standard = new ArrayList<>(STANDARD_DIRECTORIES);
-    if (program.getParent() != null
-        && !STANDARD_DIRECTORIES.contains(program.getParent().toString())) {
-      standard.addFirst(program.getParent().toString());
-    }
+  private static String userPath() {
+    return System.getenv().getOrDefault(PATH, "");
+  }
+
+  private static Launch with(Launch launch, List<String> needed, String path) {
+    List<String> fallback = new ArrayList<>(directories(path));
+    fallback.removeAll(STANDARD_DIRECTORIES);
+    return launch.environment().containsKey(PATH)
+        ? launch
+        : launch.with(
+            ImmutableMap.of(
+                PATH,
+                String.join(":", directories(String.join(":", needed))),
+                NodePrograms.FALLBACK_PATH,
+                String.join(":", fallback)));
+  }
+
+  /** Returns the entries of {@code path} without which {@code launch} would find other programs. */
+  private static List<String> neededDirectories(Launch launch, String path) throws IOException {
     List<String> userDirectories = directories(path);
-    for (String argument :
-        COMMAND
-            .matcher(script(program, launch))
-            .results()
-            .map(MatchResult::group)
-            .distinct()
-            .toList()) {
-      Optional<Path> found = find(argument, userDirectories);
-      if (found.isPresent() && !found.equals(find(argument, standard))) {
-        return addTo(launch, path);
+    Set<String> commands = new LinkedHashSet<>();
+    addCommands(launch, commands, new LinkedHashSet<>());
+    Set<String> needed = new LinkedHashSet<>();
+    while (true) { // An added directory may hide a standard program that the user would find first.
+      List<String> ordered = userDirectories.stream().filter(needed::contains).toList();
+      List<String> searched = directories(String.join(":", ordered));
+      for (String command : commands) {
+        Optional<String> wanted = find(command, userDirectories);
+        Optional<String> found = find(command, searched);
+        // Directories are compared: a link in a Python virtual environment differs from its target,
+        // but /bin may be /usr/bin.
+        if (wanted.isPresent()
+            && (found.isEmpty()
+                || !Files.isSameFile(Path.of(wanted.get()), Path.of(found.get())))) {
+          needed.add(wanted.get());
+        }
+      }
+      if (needed.size() == ordered.size()) {
+        return ordered;
       }
     }
-    return launch;
+  }
+
+  /** Collects the words that {@code launch}, or a script that it names, could look up. */
+  private static void addCommands(Launch launch, Set<String> commands, Set<Path> seen)
+      throws IOException {
+    Path program = Path.of(launch.words().getFirst());
+    String text = script(program, launch);
+    COMMAND.matcher(text).results().map(MatchResult::group).forEach(commands::add);
+    List<String> bases = new ArrayList<>(List.of("/", program.resolveSibling("").toString()));
+    launch.words().stream()
+        .filter(word -> word.startsWith("/") && new File(word).isDirectory())
+        .forEach(bases::add);
+    for (String name : FILE.matcher(text).results().map(MatchResult::group).distinct().toList()) {
+      for (String base : bases) {
+        Path file = Path.of(base, name).normalize();
+        boolean isScript =
+            Files.isRegularFile(file) && (Files.isExecutable(file) || name.endsWith(".sh"));
+        if (isScript
+            && STANDARD_DIRECTORIES.stream().noneMatch(file::startsWith)
+            && seen.add(file.toRealPath())) {
+          addCommands(Launch.of(List.of(file.toString())), commands, seen);
+        }
+      }
+    }
   }
 
   /** Returns the text in which {@code program} may name other programs. */
@@ -107,14 +162,12 @@ final class UserPath {
         .toList();
   }
 
-  private static Optional<Path> find(String name, List<String> directories) throws IOException {
-    for (String directory : directories) {
-      Path file = Path.of(directory, name);
-      if (Files.isRegularFile(file) && Files.isExecutable(file)) {
-        // A link in a Python virtual environment differs from its target, but /bin may be /usr/bin.
-        return Optional.of(Path.of(directory).toRealPath().resolve(name));
-      }
-    }
-    return Optional.empty();
+  /** Returns the first of {@code directories} that has the program {@code name}. */
+  private static Optional<String> find(String name, List<String> directories) {
+    return directories.stream()
+        .filter(directory ->
+            Files.isRegularFile(Path.of(directory, name))
+                && Files.isExecutable(Path.of(directory, name)))
+        .findFirst();
   }
 }

@@ -13,6 +13,7 @@ public final class Capability {
 
   // Capabilities.
   public static final int CAP_DAC_OVERRIDE = 1;
+  public static final int CAP_DAC_READ_SEARCH = 2;
 
   // prctl(2).
   public static final int PR_SET_SECUREBITS = 28;

@@ -39,6 +39,7 @@ public final class Ptrace {
   public static final int PTRACE_EVENT_SECCOMP = 7;
 
   // Indexes of the 64-bit words of struct user_regs_struct. ORIG_RAX holds the system call number.
+  public static final int RBX = 5;
   public static final int R10 = 7;
   public static final int R9 = 8;
   public static final int R8 = 9;

@@ -34,7 +34,7 @@ public enum Confinement {
       Credentials.enterUserNamespace(calls);
       MountNamespace.enter(calls, view, files);
     }
-    Credentials.dropCapabilities(calls);
+    Credentials.dropCapabilities(calls, view.inputs());
     if (this == LANDLOCK || Landlock.isAvailable()) {
       // /dev/stdout leads to the log even if a private directory hides the log's own path.
       Path stdout = Path.of("/proc/self/fd/1");

@@ -1,6 +1,7 @@
 package dev.faultline.harness.linux.fs;
 
 import static dev.faultline.harness.linux.abi.Capability.CAP_DAC_OVERRIDE;
+import static dev.faultline.harness.linux.abi.Capability.CAP_DAC_READ_SEARCH;
 import static dev.faultline.harness.linux.abi.Capability.LINUX_CAPABILITY_VERSION_3;
 import static dev.faultline.harness.linux.abi.Capability.PR_CAP_AMBIENT;
 import static dev.faultline.harness.linux.abi.Capability.PR_CAP_AMBIENT_RAISE;
@@ -18,6 +19,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -72,26 +76,48 @@ final class Credentials {
   }
 
   /**
-   * Drops a process's capabilities for good. Root keeps CAP_DAC_OVERRIDE, so that it can still run
-   * a program from another user's home directory. That capability overrides neither a read-only
-   * mount nor Landlock.
+   * Drops a process's capabilities for good. File permissions then stop root's writes as they stop
+   * anyone's. Root keeps CAP_DAC_READ_SEARCH, and keeps CAP_DAC_OVERRIDE instead only if it needs
+   * that to run a program from another user's private directory. Neither overrides a read-only
+   * mount or Landlock.
+   *
+   * @param inputs the programs, and the directories that they need
    */
-  static void dropCapabilities(InjectedCalls calls) throws IOException {
+  static void dropCapabilities(InjectedCalls calls, List<Path> inputs) throws IOException {
     calls.callOrThrow("PR_SET_NO_NEW_PRIVS", PRCTL, PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     long held = UID == 0 ? effectiveCapabilities(calls.pid()) : 0;
     if (held != 0) { // Otherwise execve(2) would give root its capabilities back.
       int bits = SECBIT_NOROOT | SECBIT_NOROOT_LOCKED;
       calls.callOrThrow("PR_SET_SECUREBITS", PRCTL, PR_SET_SECUREBITS, bits, 0, 0, 0);
     }
-    int retained = (int) held & (1 << CAP_DAC_OVERRIDE);
+    int capability =
+        held != 0 && hasPrivateFileOfOthers(inputs) ? CAP_DAC_OVERRIDE : CAP_DAC_READ_SEARCH;
+    int retained = (int) held & (1 << capability);
     ByteBuffer header = Structs.allocate(2 * Integer.BYTES).putInt(LINUX_CAPABILITY_VERSION_3);
     ByteBuffer sets =
         Structs.allocate(6 * Integer.BYTES).putInt(retained).putInt(retained).putInt(retained);
     calls.callOrThrow(retained, CAPSET, calls.copyStruct(header), calls.copyStruct(sets));
     if (retained != 0) {
       calls.callOrThrow(
-          "PR_CAP_AMBIENT", PRCTL, PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, CAP_DAC_OVERRIDE, 0, 0);
+          "PR_CAP_AMBIENT", PRCTL, PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, capability, 0, 0);
     }
+  }
+
+  private static boolean hasPrivateFileOfOthers(List<Path> inputs) throws IOException {
+    for (Path input : inputs) {
+      for (Path each = Files.exists(input) ? input.toRealPath() : null;
+          each != null;
+          each = each.getParent()) {
+        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(each);
+        if ((int) Files.getAttribute(each, "unix:uid") != UID
+            && !(permissions.contains(PosixFilePermission.OTHERS_READ)
+                && permissions.contains(PosixFilePermission.OTHERS_EXECUTE)
+                    == permissions.contains(PosixFilePermission.OWNER_EXECUTE))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static long effectiveCapabilities(int pid) throws IOException {

@@ -42,6 +42,8 @@ public final class FileSystemView {
 
   private final Confinement confinement;
   private final PrivateDirectories directories;
+  private final DirectoryAliases aliases;
+  private final List<Path> inputs;
   private final List<Path> writable = new ArrayList<>();
   private final Set<Path> passedThrough = new LinkedHashSet<>();
 
@@ -57,6 +59,24 @@ public final class FileSystemView {
       List<Path> outputs,
       List<Path> inputs)
       throws IOException {
+    this(
+        confinement,
+        directories,
+        outputs,
+        inputs,
+        new DirectoryAliases(directories.home().resolveSibling("aliases")));
+  }
+
+  /** Creates a view with {@code aliases}, which the nodes of a cluster share. */
+  public FileSystemView(
+      Confinement confinement,
+      PrivateDirectories directories,
+      List<Path> outputs,
+      List<Path> inputs,
+      DirectoryAliases aliases)
+      throws IOException {
+    this.aliases = aliases;
+    this.inputs = List.copyOf(inputs);
     this.confinement = confinement;
     this.directories = directories;
     for (Path output : outputs) {
@@ -64,6 +84,7 @@ public final class FileSystemView {
     }
     writable.add(directories.home());
     writable.forEach(this::passThrough);
+    passThrough(aliases.root());
     for (Path input : inputs) {
       if (Files.exists(input)) {
         passThrough(input.toAbsolutePath().normalize());
@@ -86,6 +107,19 @@ public final class FileSystemView {
 
   public PrivateDirectories directories() {
     return directories;
+  }
+
+  public DirectoryAliases aliases() {
+    return aliases;
+  }
+
+  List<Path> inputs() {
+    return inputs;
+  }
+
+  /** Returns whether the node sees the host's file at {@code path}, and cannot change it. */
+  public boolean isHostFile(Path path) {
+    return writableRoot(path) == null && !path.startsWith(aliases.root().resolveSibling(""));
   }
 
   public Path data() {

@@ -13,6 +13,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.faultline.harness.linux.fs.DirectoryEntry;
 import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.fs.FileMetadata;
+import dev.faultline.harness.linux.fs.MachineFiles;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.FdInfo;
 import dev.faultline.harness.linux.task.LinuxProcess;
@@ -133,6 +134,11 @@ final class GetdentsCalls implements SyscallHandler {
               new String(String.valueOf(hidden.getFileName()).getBytes(UTF_8), ISO_8859_1);
           entries.removeIf(entry -> entry.name().equals(name));
         }
+      }
+      if (MachineFiles.isKernelFile(directory)) {
+        entries.removeIf(entry ->
+            !entry.name().startsWith(".")
+                && MachineFiles.isHidden(directory.resolve(entry.name())));
       }
       entries.sort(Comparator.comparing(DirectoryEntry::name));
       long device = (long) Files.getAttribute(link, "unix:dev");

@@ -9,10 +9,14 @@ import static dev.faultline.harness.linux.abi.Stat.STATX_ALL;
 import static dev.faultline.harness.linux.abi.Stat.UTIME_NOW;
 import static dev.faultline.harness.linux.abi.Stat.UTIME_OMIT;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.faultline.harness.linux.fs.Confinement;
+import dev.faultline.harness.linux.fs.DirectoryAliases;
 import dev.faultline.harness.linux.fs.FileMetadata;
+import dev.faultline.harness.linux.fs.MachineFiles;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.PathArgument;
 import dev.faultline.harness.linux.task.ProcPath;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
@@ -20,7 +24,9 @@ import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.TimeStructs;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /** Handles the stat(2) family and utimensat(2) for real files. See {@link FileMetadata}. */
@@ -67,8 +73,24 @@ final class StatCalls implements SyscallHandler {
   private long stat(Call call, Target file, long statAddress) throws BadAddressException {
     long scratch = call.scratch(SIZEOF_STATX + PATH_MAX);
     long path = file.path;
+    DirectoryAliases aliases = call.process().node().view().aliases();
+    String text = path == SharedPage.EMPTY_STRING ? "" : call.readString(path);
+    Path name =
+        text.isEmpty() && aliases.isEmpty()
+            ? null
+            : PathArgument.absolute(call, (int) file.dirfd, text);
+    if (name != null && !text.isEmpty()) {
+      if (MachineFiles.isHidden(name.normalize())) {
+        return -Errno.ENOENT;
+      }
+      Path target = aliases.targetOf(name.normalize());
+      if (target != null) {
+        path = scratch + SIZEOF_STATX;
+        call.write(path, (target + "\0").getBytes(UTF_8));
+      }
+    }
     if (path != SharedPage.EMPTY_STRING) {
-      ProcPath proc = ProcPath.of(call, (int) file.dirfd, call.readString(path));
+      ProcPath proc = ProcPath.of(call, (int) file.dirfd, text);
       if (proc != null && proc.hasVirtualIds()) {
         path = proc.copyTo(call, scratch + SIZEOF_STATX);
       }
@@ -80,6 +102,11 @@ final class StatCalls implements SyscallHandler {
     ByteBuffer statx = Structs.read(call, scratch, SIZEOF_STATX);
     if (call.process().node().view().confinement() == Confinement.NAMESPACES) {
       FileMetadata.translateOwner(statx);
+    }
+    if (name != null
+        && aliases.covers(name)
+        && (name.startsWith(aliases.root()) || call.process().node().view().isHostFile(name))) {
+      FileMetadata.markAsProjectFile(statx);
     }
     FileMetadata metadata = call.process().node().disk().metadata();
     long nanos = nowNanos(call);

@@ -35,7 +35,7 @@ public final class Syscalls {
     new ClockCalls(scheduler::nowNanos).registerIn(calls);
     new SignalTimers(scheduler, kernel.lifecycle().signals()).registerIn(calls);
     new SystemInfoCalls(scheduler::nowNanos, network).registerIn(calls);
-    new SystemInfoFiles(scheduler::nowNanos, network).registerIn(calls);
+    new SystemInfoFiles(scheduler::nowNanos, network, new LoaderCache(folder)).registerIn(calls);
     new StatCalls(scheduler::nowNanos).registerIn(calls);
     new SchedulingCalls().registerIn(calls);
     new UserCalls().registerIn(calls);

@@ -2,6 +2,8 @@ package dev.faultline.harness.linux.syscalls;
 
 import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
 import static dev.faultline.harness.linux.abi.Fcntl.O_CLOEXEC;
+import static dev.faultline.harness.linux.abi.Fcntl.O_EXCL;
+import static dev.faultline.harness.linux.abi.Fcntl.O_NOFOLLOW;
 import static dev.faultline.harness.linux.abi.Fcntl.O_RDWR;
 import static dev.faultline.harness.linux.abi.Fcntl.O_WRONLY;
 import static dev.faultline.harness.linux.abi.Fcntl.SEEK_SET;
@@ -10,26 +12,24 @@ import static dev.faultline.harness.linux.abi.Stat.PATH_MAX;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 
 import dev.faultline.harness.linux.fs.FileMetadata;
+import dev.faultline.harness.linux.fs.MachineFiles;
 import dev.faultline.harness.linux.net.ProcNetTcp;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.LinuxClock;
+import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.LinuxThread;
 import dev.faultline.harness.linux.task.OpenDescriptor;
+import dev.faultline.harness.linux.task.PathArgument;
 import dev.faultline.harness.linux.task.ProcPath;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.simulation.kernel.Errno;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Handles open(2) and openat(2) of {@code /dev/urandom} and of files that describe the machine or a
  * process, such as {@code /proc/stat}, and gives them deterministic contents. The kernel opens all
- * other files.
+ * other files, unless {@link MachineFiles} hides them.
  */
 final class SystemInfoFiles implements SyscallHandler {
 
@@ -49,31 +49,15 @@ final class SystemInfoFiles implements SyscallHandler {
 
   private static final List<String> RANDOM_DEVICES = List.of("/dev/urandom", "/dev/random");
 
-  /** The contents of the static files, by path. */
-  private static final Map<String, String> FILE_CONTENTS = loadFileContents();
-
   private final LongSupplier now;
   private final LoopbackNetwork network;
+  private final LoaderCache loaderCache;
 
   /** Creates the handler. {@code now} supplies the world time. */
-  SystemInfoFiles(LongSupplier now, LoopbackNetwork network) {
+  SystemInfoFiles(LongSupplier now, LoopbackNetwork network, LoaderCache loaderCache) {
+    this.loaderCache = loaderCache;
     this.now = now;
     this.network = network;
-  }
-
-  /** Parses {@code machine-files.txt}, in which each file starts with a line {@code >PATH}. */
-  private static Map<String, String> loadFileContents() {
-    Map<String, String> texts = new LinkedHashMap<>();
-    try (InputStream file = SystemInfoFiles.class.getResourceAsStream("machine-files.txt")) {
-      String all = new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8);
-      for (String each : all.substring(1).split("\n>", -1)) {
-        int end = each.indexOf('\n');
-        texts.put(each.substring(0, end), each.substring(end + 1).stripTrailing() + "\n");
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return texts;
   }
 
   void registerIn(SyscallTable table) {
@@ -86,10 +70,52 @@ final class SystemInfoFiles implements SyscallHandler {
     int pathIndex = call.syscall() == OPEN ? 0 : 1;
     String path = call.readString(call.argument(pathIndex));
     long flags = call.argument(pathIndex + 1);
+    int dirfd = pathIndex == 0 ? AT_FDCWD : (int) call.argument(0);
+    long result = openEmulated(call, dirfd, path, flags);
+    Path name =
+        result == PASS_THROUGH && !path.isEmpty() ? PathArgument.absolute(call, dirfd, path) : null;
+    return name == null ? result : openResolved(call, name, flags);
+  }
+
+  /**
+   * Handles a path that may lead to an emulated file from the working directory, or through links.
+   */
+  private long openResolved(Call call, Path name, long flags) throws BadAddressException {
+    LinuxNode node = call.process().node();
+    int hostPid = call.process().hostPid();
+    boolean follows = (flags & (O_NOFOLLOW | O_EXCL)) == 0;
+    Path target = follows ? null : node.view().aliases().targetOf(name.normalize());
+    if (target != null) {
+      return call.inject(OPENAT, AT_FDCWD, copyString(call, target.toString()), flags, 0);
+    }
+    // Links in /proc contain the host's process ids.
+    Path file =
+        MachineFiles.isKernelFile(name.normalize())
+            ? name.normalize()
+            : node.view().resolve(hostPid, name, follows).path();
+    if ((flags & (O_WRONLY | O_RDWR)) != 0 && !MachineFiles.isKernelFile(file)) {
+      return PASS_THROUGH;
+    }
+    Path self = Path.of("/proc", Integer.toString(hostPid));
+    String path = file.startsWith(self) ? "/proc/self/" + self.relativize(file) : file.toString();
+    long result = openEmulated(call, AT_FDCWD, path, flags);
+    if (result != PASS_THROUGH) {
+      return result;
+    }
+    node.recordUseOf(file);
+    return MachineFiles.isHidden(file) ? -Errno.ENOENT : PASS_THROUGH;
+  }
+
+  private long openEmulated(Call call, int dirfd, String path, long flags)
+      throws BadAddressException {
+    if (path.equals(LoaderCache.PATH) && (flags & (O_WRONLY | O_RDWR)) == 0) {
+      return call.inject(
+          OPENAT, AT_FDCWD, copyString(call, loaderCache.file().toString()), flags, 0);
+    }
     if (RANDOM_DEVICES.contains(path)) {
       return OpenDescriptor.open(call, new DevRandom(call.process().node()), flags);
     }
-    ProcPath proc = ProcPath.of(call, pathIndex == 0 ? AT_FDCWD : (int) call.argument(0), path);
+    ProcPath proc = ProcPath.of(call, dirfd, path);
     if (proc == null) {
       String text = systemFile(call, path);
       return text == null ? PASS_THROUGH : openMemfd(call, text, flags);
@@ -109,6 +135,9 @@ final class SystemInfoFiles implements SyscallHandler {
     }
     if (text != null) {
       return openMemfd(call, text, flags);
+    }
+    if (proc.subpath().startsWith("/net/") && !proc.subpath().equals("/net/")) {
+      return -Errno.ENOENT;
     }
     return proc.hasVirtualIds()
         ? call.inject(OPENAT, AT_FDCWD, proc.copyTo(call, call.scratch(PATH_MAX)), flags, 0)
@@ -145,14 +174,15 @@ final class SystemInfoFiles implements SyscallHandler {
     return switch (path) {
       case "/etc/passwd" -> {
         Path home = call.process().node().view().directories().home();
-        yield Objects.requireNonNull(FILE_CONTENTS.get(path)).replace("{home}", home.toString());
+        yield Objects.requireNonNull(MachineFiles.content(path)).replace("{home}", home.toString());
       }
       case "/etc/hostname", "/proc/sys/kernel/hostname" ->
           network.hostName(call.process().node()) + "\n";
       case "/etc/hosts" ->
           network.hosts().stream()
               .map(host -> host.address().getHostAddress() + " " + host.name() + "\n")
-              .collect(Collectors.joining("", Objects.requireNonNull(FILE_CONTENTS.get(path)), ""));
+              .collect(
+                  Collectors.joining("", Objects.requireNonNull(MachineFiles.content(path)), ""));
       case "/proc/uptime" -> seconds + ".00 " + seconds + ".00\n";
       case "/proc/stat" -> {
         String cpu = " " + cpuTicks() + " 0 0 " + 100 * seconds + " 0 0 0 0 0 0\n";
@@ -166,8 +196,8 @@ final class SystemInfoFiles implements SyscallHandler {
       case "/proc/sys/kernel/random/boot_id" ->
           UUID.nameUUIDFromBytes(call.process().nodeName().getBytes(StandardCharsets.UTF_8)) + "\n";
       case "/proc/net/tcp", "/proc/net/tcp6" ->
-          FILE_CONTENTS.get(path) + ProcNetTcp.of(call.process().node(), path.endsWith("6"));
-      default -> FILE_CONTENTS.get(path);
+          MachineFiles.content(path) + ProcNetTcp.of(call.process().node(), path.endsWith("6"));
+      default -> MachineFiles.content(path);
     };
   }
 
@@ -209,7 +239,7 @@ final class SystemInfoFiles implements SyscallHandler {
           Cpus_allowed_list:\t0
           """
               .formatted(process.pid(), parentPid, FileMetadata.UID, process.threads().size(), id);
-      default -> FILE_CONTENTS.get("/proc/self" + file);
+      default -> MachineFiles.content("/proc/self" + file);
     };
   }
 

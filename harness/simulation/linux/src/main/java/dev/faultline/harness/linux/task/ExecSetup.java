@@ -31,11 +31,13 @@ import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.BinaryCache;
 import dev.faultline.harness.linux.trace.CodePatches;
+import dev.faultline.harness.linux.trace.MemoryRegion;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.Tracee;
 import dev.faultline.harness.linux.trace.Vdso;
 import dev.faultline.harness.simulation.kernel.Errno;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -98,6 +100,8 @@ public final class ExecSetup {
       }
       mapSharedPage(tracee, injector, thread.process().node().pageSlot());
       patchVdso(tracee, vdsoBase, functions);
+      thread.cpuidMask().apply(tracee);
+      recordMappedFiles(thread);
       patchProgram(thread, addresses[1]);
       if (directory != null) {
         long scratch = injector.scratch();
@@ -112,6 +116,21 @@ public final class ExecSetup {
       injector.finish();
     } catch (BadAddressException e) {
       throw new IllegalStateException("cannot access the initial stack of a new program", e);
+    }
+  }
+
+  /** Records the executable and its loader, which the kernel has opened itself. */
+  private static void recordMappedFiles(LinuxThread thread) {
+    try {
+      for (MemoryRegion region : MemoryRegion.of(thread.tracee.tid())) {
+        if (region.isExecutable()
+            && region.name().startsWith("/")
+            && new File(region.name()).exists()) {
+          thread.process().node().recordUseOf(Path.of(region.name()));
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -35,6 +35,7 @@ public final class LinuxNode implements DescriptorOwner {
   private final RandomGenerator hardwareRandom;
   private final Set<String> nondeterminism = new LinkedHashSet<>();
   private final Set<String> ignoredFeatures = new LinkedHashSet<>();
+  private final Set<Path> hostFiles = new LinkedHashSet<>();
   private final LinuxDisk disk;
   private final FileSystemView view;
   private final WriteMonitor writeMonitor;
@@ -309,5 +310,22 @@ public final class LinuxNode implements DescriptorOwner {
   /** Returns the unsupported features and the writes that this node was refused. */
   public Refusals refusals() {
     return refusals;
+  }
+
+  /**
+   * Records that a program executes or opens {@code file}, a resolved path, if that is the host's.
+   */
+  public void recordUseOf(Path file) {
+    if (view.isHostFile(file)
+        && !file.startsWith("/proc")
+        && !file.startsWith("/sys")
+        && !file.equals(log)) {
+      hostFiles.add(file);
+    }
+  }
+
+  /** Returns the host files that this node has executed or tried to open. */
+  public List<Path> hostFiles() {
+    return List.copyOf(hostFiles);
   }
 }

@@ -57,6 +57,7 @@ public final class LinuxThread implements Call {
   private final LinuxProcess process;
   private final int tid;
   public final Tracee tracee;
+  private final CpuidMask cpuidMask = new CpuidMask();
 
   private StopPoint stopPoint = StopPoint.AFTER_CALL;
   private @Nullable SystemCall syscall;
@@ -247,6 +248,10 @@ public final class LinuxThread implements Call {
   /** Returns the raw system call number, which may be unknown to the simulator. */
   int callNumber() {
     return (int) tracee.get(ORIG_RAX);
+  }
+
+  CpuidMask cpuidMask() {
+    return cpuidMask;
   }
 
   PollingBackoff pollingBackoff() {

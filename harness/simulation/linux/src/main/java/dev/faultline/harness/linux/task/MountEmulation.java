@@ -91,16 +91,28 @@ final class MountEmulation {
     long[] arguments = thread.arguments();
     int index = PathArgument.of(thread.syscall()).getFirst().pathIndex();
     long originalPathAddress = arguments[index];
+    String text = new PathArgument(PathArgument.NONE, index).readPath(thread, arguments);
     redirect(thread, thread.syscall(), arguments);
     if (arguments[index] != originalPathAddress) {
       Path file = Path.of(new PathArgument(PathArgument.NONE, index).readPath(thread, arguments));
       if (!Files.isExecutable(file)) {
         return Files.exists(file) ? -Errno.EACCES : -Errno.ENOENT;
       }
+      if (index == 0 && leadsTo(FdInfo.procPath(thread.process(), "cwd").resolve(text), file)) {
+        return SyscallHandler.PASS_THROUGH; // A script must see the name by which it was started.
+      }
       thread.tracee.set(index == 0 ? RDI : RSI, arguments[index]);
       thread.tracee.writeRegisters();
     }
     return SyscallHandler.PASS_THROUGH;
+  }
+
+  private static boolean leadsTo(Path path, Path file) {
+    try {
+      return Files.isSameFile(path, file);
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   /** Rewrites {@code arguments}. Returns the writable directory of each path, null if read-only. */

@@ -171,6 +171,29 @@ public record PathArgument(int dirfdIndex, int pathIndex) {
     };
   }
 
+  /**
+   * Returns the absolute form of a path, without resolving links. An empty one stands for {@code
+   * dirfd}.
+   *
+   * @param bytes the path, as {@link Call#readString} returns it
+   * @return null if the descriptor is invalid, or Java cannot represent the path
+   */
+  public static @Nullable Path absolute(Call call, int dirfd, String bytes) {
+    try {
+      Path path = Path.of(new String(bytes.getBytes(ISO_8859_1), UTF_8));
+      if (!path.isAbsolute()) {
+        path =
+            (dirfd == AT_FDCWD
+                    ? Files.readSymbolicLink(FdInfo.procPath(call.process(), "cwd"))
+                    : Path.of(ProcPath.directory(call, dirfd)))
+                .resolve(path);
+      }
+      return path.isAbsolute() ? path : null;
+    } catch (IOException | InvalidPathException _) {
+      return null;
+    }
+  }
+
   int dirfd(long[] arguments) {
     return dirfdIndex == NONE ? AT_FDCWD : (int) arguments[dirfdIndex];
   }

@@ -8,10 +8,13 @@ import static dev.faultline.harness.linux.abi.SystemCall.READLINK;
 import static dev.faultline.harness.linux.abi.SystemCall.READLINKAT;
 
 import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.fs.MachineFiles;
 import dev.faultline.harness.linux.trace.BadAddressException;
+import dev.faultline.harness.simulation.kernel.Errno;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -113,8 +116,8 @@ public record ProcPath(
   }
 
   /**
-   * Completes a readlink(2) or access(2) that takes or returns a process id. Returns false for any
-   * other call.
+   * Completes a readlink(2) or access(2) that takes or returns a process id, or names a hidden
+   * file. Returns false for any other call.
    */
   static boolean intercept(LinuxThread thread) {
     if (!UNSCHEDULED.contains(thread.syscall())) {
@@ -124,7 +127,13 @@ public record ProcPath(
       PathArgument argument = PathArgument.of(thread.syscall()).getFirst();
       long[] arguments = thread.arguments();
       int index = argument.pathIndex();
-      ProcPath path = of(thread, argument.dirfd(arguments), thread.readString(arguments[index]));
+      String text = thread.readString(arguments[index]);
+      Path name = PathArgument.absolute(thread, argument.dirfd(arguments), text);
+      if (name != null && MachineFiles.isHidden(name.normalize())) {
+        thread.complete(-Errno.ENOENT);
+        return true;
+      }
+      ProcPath path = of(thread, argument.dirfd(arguments), text);
       if (path == null) {
         return false;
       }

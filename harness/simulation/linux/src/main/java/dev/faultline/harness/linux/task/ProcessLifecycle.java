@@ -104,11 +104,12 @@ public final class ProcessLifecycle {
           continue;
         }
       }
-      if (stop == Tracee.SECCOMP_STOP && kernel.watchdog().endAtCall(thread)) {
+      if (stop == Tracee.SECCOMP_STOP
+          && (kernel.watchdog().endAtCall(thread) || thread.cpuidMask().expiresAt(thread))) {
         thread.restartCall();
         continue;
       }
-      if (HardwareRandom.emulate(thread, stop)) {
+      if (HardwareRandom.emulate(thread, stop) || thread.cpuidMask().emulate(thread.tracee, stop)) {
         continue;
       }
       kernel.applyFastPathEffects(thread);
@@ -181,7 +182,9 @@ public final class ProcessLifecycle {
       return false;
     }
     var _ = CallSiteMonitor.report(thread); // With failpoints, such calls are scheduled instead.
-    if (!calls.completeUnscheduled(thread) && !ProcPath.intercept(thread)) {
+    if (!calls.completeUnscheduled(thread)
+        && !AliasCalls.intercept(thread)
+        && !ProcPath.intercept(thread)) {
       kernel.events().runUnscheduled(thread, node.writeMonitor()::run);
     }
     return true;
@@ -287,6 +290,7 @@ public final class ProcessLifecycle {
           addThread(
               args.isThread() ? process : process.child(args.sharesFdTable(), args.sharesMemory()),
               tracee);
+      child.cpuidMask().inheritFrom(parent.cpuidMask());
       if (args.clearsChildTid()) {
         child.setClearChildTid(args.childTidAddress());
       }

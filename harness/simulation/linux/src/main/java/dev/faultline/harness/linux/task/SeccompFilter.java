@@ -163,6 +163,9 @@ final class SeccompFilter {
   }
 
   private static boolean isMonitored(SystemCall call, Confinement confinement) {
+    if (call == GETCWD) {
+      return true; // For AliasCalls.
+    }
     return confinement == Confinement.LANDLOCK
         ? !PathArgument.of(call).isEmpty()
         : PathArgument.mayWrite(call) || ProcPath.UNSCHEDULED.contains(call);
