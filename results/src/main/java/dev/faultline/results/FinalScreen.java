@@ -8,6 +8,7 @@ import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.replicas.ReplicaAnomaly;
 import dev.faultline.checkers.stats.RequestRate;
 import dev.faultline.results.text.FullDisk;
 import dev.faultline.results.text.NumberText;
@@ -212,6 +213,10 @@ final class FinalScreen {
   /** Returns the last lines of a log, which explain a crash, or the first of other evidence. */
   private static List<String> detailLines(Finding finding, boolean isLog) {
     List<String> lines = finding.lines();
+    if (finding.is(ReplicaAnomaly.DIVERGED_CONTENTS)
+        || finding.is(ReplicaAnomaly.DIVERGED_REVISIONS)) {
+      return lines; // An excerpt could omit the nodes that the headline names.
+    }
     boolean areOperations = finding.is(CommandsChecker.Failure.INVALID_HISTORY);
     int count =
         Math.min(areOperations ? FindingEvidence.MAX_OPERATIONS : MAX_DETAIL_LINES, lines.size());
@@ -298,7 +303,9 @@ final class FinalScreen {
     History history = finished.history();
     FaultWindows nemesis = FaultWindows.of(history);
     long endNanos = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
-    VersionTimeline.of(nemesis).summary(endNanos).ifPresent(text -> screen.text("upgrade", text));
+    VersionTimeline.of(nemesis)
+        .summary(endNanos, NodeRole.allIn(history))
+        .ifPresent(text -> screen.text("upgrade", text));
     List<String> damage = new ArrayList<>();
     List<String> refusals = new ArrayList<>();
     for (Phase phase : nemesis.phases()) {

@@ -110,12 +110,17 @@ public record VersionTimeline(List<Period> periods) {
     return mixed;
   }
 
-  /** Summarizes the upgrade in a sentence; empty if the run had none. */
-  Optional<String> summary(long endNanos) {
+  /**
+   * Summarizes the upgrade in a sentence; empty if the run had none.
+   *
+   * @param roles the run's roles. The nodes of one that was not to be upgraded have no periods
+   */
+  Optional<String> summary(long endNanos, List<NodeRole> roles) {
     if (periods.isEmpty()) {
       return Optional.empty();
     }
-    List<String> all = nodes(period -> true);
+    List<String> all = new ArrayList<>(nodes(period -> true));
+    roles.forEach(role -> all.addAll(role.nodes()));
     List<String> upgraded = nodes(Period::upgraded);
     if (upgraded.isEmpty()) {
       return Optional.of("no node was upgraded from " + label(false));
@@ -126,7 +131,9 @@ public record VersionTimeline(List<Period> periods) {
             .formatted(
                 label(false),
                 label(true),
-                upgraded.equals(all) ? "every node" : ScreenText.joinWithAnd(upgraded) + " only",
+                upgraded.containsAll(all)
+                    ? "every node"
+                    : ScreenText.joinWithAnd(upgraded) + " only",
                 rolledBack.isEmpty()
                     ? ""
                     : "; " + ScreenText.joinWithAnd(rolledBack) + " rolled back",

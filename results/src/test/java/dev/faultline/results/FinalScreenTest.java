@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.FindingFactory;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.replicas.ReplicaAnomaly;
 import dev.faultline.results.RunSummary.RetainedData;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ScreenText;
@@ -298,5 +300,21 @@ class FinalScreenTest {
 
   private String render(RunSummary run, CheckResult... results) {
     return new FinishedRun(run, history, List.of(results), DIRECTORY).screen(ScreenStyle.STORED);
+  }
+
+  @Test
+  void aDivergenceShowsEveryReplica() {
+    List<String> lines =
+        List.of("n1: hash a", "n2: hash b", "n3: hash a", "k on n2: 1", "k on n1: 2");
+    Finding diverged =
+        new FindingFactory(history)
+            .violation(ReplicaAnomaly.DIVERGED_CONTENTS, "", () -> "n2 and n1 differ")
+            .withLines(lines);
+
+    assertThat(
+            render(
+                Runs.summary("INVALID", null, 1),
+                Runs.result("replicas", Verdict.invalid(), "x", diverged)))
+        .contains(lines);
   }
 }

@@ -52,7 +52,7 @@ class VersionTimelineTest {
   void summarizesAnUpgradeThatWasRolledBack() {
     assertThat(
             timeline("0 n1 old 1.0", "0 n2 old", "2 n1 new 2.0", "5 n2 new", "8 n2 old")
-                .summary(10 * SECOND)
+                .summary(10 * SECOND, List.of())
                 .orElseThrow())
         .startsWith("1.0 to 2.0 on every node; n2 rolled back; mixed cluster for 5");
   }
@@ -60,7 +60,9 @@ class VersionTimelineTest {
   @Test
   void showsThatBothProgramsReportTheSameVersion() {
     assertThat(
-            timeline("0 n1 old 1.0", "0 n2 old", "2 n1 new 1.0").summary(3 * SECOND).orElseThrow())
+            timeline("0 n1 old 1.0", "0 n2 old", "2 n1 new 1.0")
+                .summary(3 * SECOND, List.of())
+                .orElseThrow())
         .startsWith("./old (1.0) to ./new (1.0) on n1 only");
   }
 
@@ -73,5 +75,15 @@ class VersionTimelineTest {
     RunResults upgraded = none.with(timeline("0 n1 old 1.0", "2 n1 new"));
     upgraded.write(file);
     assertThat(RunResults.read(file)).isEqualTo(upgraded).isNotEqualTo(none);
+  }
+
+  @Test
+  void anUpgradeOfOneRoleNamesItsNodes() {
+    List<NodeRole> roles =
+        List.of(
+            new NodeRole("db", List.of("db1"), false), new NodeRole("app", List.of("app1"), true));
+
+    assertThat(timeline("0 app1 old", "2 app1 new").summary(3 * SECOND, roles).orElseThrow())
+        .startsWith("./old to ./new on app1 only");
   }
 }
