@@ -39,11 +39,12 @@ import dev.faultline.nemeses.plan.Trigger;
 import dev.faultline.results.text.ScreenText;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -227,23 +228,21 @@ record FaultSetup(
   }
 
   /**
-   * Returns the first backend in {@code possible} that supports all requested faults, or the first
-   * backend if none does.
+   * Returns the first backend in {@code possible} that supports the most requested faults. If it
+   * lacks some, validating the plan then reports those, and not a fault that only needs another
+   * backend.
    */
   LinkBackend choose(List<LinkBackend> possible) {
-    ClusterSettings cluster = scenario.cluster();
-    Predicate<SupportedFaults> supportsRequested =
-        userPlan
-            .<Predicate<SupportedFaults>>map(plan ->
-                supported ->
-                    supported
-                        .capabilities()
-                        .containsAll(plan.requiredCapabilities(cluster.nodes())))
-            .orElse(supported -> scenario.faults().kinds().stream().allMatch(supported::includes));
-    return possible.stream()
-        .filter(links -> supportsRequested.test(supported(links)))
-        .findFirst()
-        .orElse(possible.getFirst()); // Validating the plan reports what is unsupported.
+    return Collections.max(
+        possible, Comparator.comparingLong(links -> countMetRequests(supported(links))));
+  }
+
+  private long countMetRequests(SupportedFaults supported) {
+    return userPlan.isPresent()
+        ? userPlan.get().requiredCapabilities(scenario.cluster().nodes()).stream()
+            .filter(supported.capabilities()::contains)
+            .count()
+        : scenario.faults().kinds().stream().filter(supported::includes).count();
   }
 
   FaultPlan plan(LinkBackend links, List<String> warnings) {
