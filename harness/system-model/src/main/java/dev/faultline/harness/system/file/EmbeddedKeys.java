@@ -57,6 +57,7 @@ public record EmbeddedKeys(Path file, String name, List<String> roles, ClassLoad
 
   /** Returns a role that gets no clients. */
   public RoleDescription readSupportingRole(YamlNode.Mapping keys) throws IOException {
+    WorkloadKeys.rejectIn(keys);
     return read(keys.mapping("a role", SUPPORTING_KEYS), false).clientRole();
   }
 

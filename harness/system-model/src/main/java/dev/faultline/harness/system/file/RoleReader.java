@@ -154,6 +154,8 @@ record RoleReader(
                   "'%s' is also set in the role '%s'; keep only one".formatted(key, role.name()));
             }
           });
+    } else {
+      WorkloadKeys.rejectIn(role.keys());
     }
     ProgramDefinition system = read(role.location(), merged, hasClients);
     if (!hasClients && !merged.containsKey(HEALTH) && !hasClientPort(role, system)) {

@@ -70,6 +70,8 @@ class MultiRoleSystemTest {
         run: {nodes: 2}
         arguments: ["{cluster:NODE}", "{sync}"]
         setup: [{do: "true", when: restart}]
+        operations: {add: {do: POST /add}}
+        rules: {sum: {ask: GET /sum, always: 0}}
         """);
     Path file = Files.writeString(directory.resolve("shop.yaml"), text);
     return SystemFile.parse(file)
@@ -207,6 +209,10 @@ class MultiRoleSystemTest {
           {db.client}       | {queue.address}            | 10 | the addresses of roles and nodes are {db.client},
           {db.client}       | {db.clients}               | 10 | requires a format
           {db.client}       | {worker.client}            | 5  | 'worker', which is not told where to listen
+          after: db,        | rules: {a: {ask: GET /a}}, | 5  | move the rules next to 'roles'
+          after: db,        | operations: {a: {}},       | 5  | 'operations' has no effect
+          after: db,        | http: {cas: PUT /a},       | 5  | 'cas' has no effect
+          after: db,        | jdbc: {prepare: a},        | 5  | create the tables in a 'setup' step
           count: 2          | count: 0                   | 8  | not a number of nodes between 1 and 9
           count: 2          | cuont: 2                   | 8  | unknown key 'cuont'; did you mean 'count'?
           db.yaml           | missing.yaml               | 4  | missing.yaml
