@@ -17,12 +17,14 @@ import dev.faultline.checkers.replicas.ReplicaReport.Divergence;
 import dev.faultline.checkers.replicas.ReplicaReport.Sample;
 import dev.faultline.checkers.replicas.RevisionOrder.Inversion;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks the {@link ReplicaReport} of a run and, for a store with revisions, the {@link
- * RevisionOrder} of all operations. See the package documentation.
+ * Checks the {@link ReplicaReport} of each role of a run and, for a store with revisions, the
+ * {@link RevisionOrder} of all operations. See the package documentation.
  */
 public final class ReplicaChecker implements Checker {
 
@@ -46,36 +48,46 @@ public final class ReplicaChecker implements Checker {
    */
   public static boolean isOnlyOutOfOrder(CheckResult result) {
     return result.checker().equals(NAME)
-        && result.findings().stream().anyMatch(each -> each.is(ReplicaAnomaly.DECREASED_REVISION));
+        && !result.findings().isEmpty()
+        && result.findings().stream().allMatch(each -> each.is(ReplicaAnomaly.DECREASED_REVISION));
   }
 
   @Override
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     History history = recording.history();
-    int event = history.size() - 1;
-    while (event >= 0
-        && !(history.process(event) == Event.NEMESIS
-            && history.f(event).equals(ReplicaReport.FUNCTION))) {
-      event--;
+    Map<String, Integer> eventByRole = new LinkedHashMap<>();
+    for (int event = 0; event < history.size(); event++) {
+      if (history.process(event) == Event.NEMESIS
+          && history.f(event).equals(ReplicaReport.FUNCTION)) {
+        eventByRole.put(ReplicaReport.roleOf(history.value(event)), event);
+      }
     }
-    if (event < 0) {
+    if (eventByRole.isEmpty()) {
       return new CheckOutcome(List.of(), "", NO_REPORT).toResult(NAME, startNanos);
     }
-    ReplicaReport report = ReplicaReport.of(history.value(event));
+    List<Finding> findings = new ArrayList<>();
+    List<String> summaries = new ArrayList<>();
+    long compared = 0;
+    for (Map.Entry<String, Integer> role : eventByRole.entrySet()) {
+      ReplicaReport report = ReplicaReport.of(history.value(role.getValue()));
+      finding(history, role.getValue(), report).ifPresent(findings::add);
+      summaries.add((role.getKey().isEmpty() ? "" : role.getKey() + ": ") + summary(report));
+      report.failure().ifPresent(summaries::add);
+      compared += report.largestAgreeingGroup();
+    }
+    return new CheckOutcome(findings, String.join("; ", summaries), null)
+        .with("compared", compared)
+        .toResult(NAME, startNanos);
+  }
+
+  private static Optional<Finding> finding(History history, int event, ReplicaReport report) {
     Optional<Inversion> inversion =
         report.hasRevisions() ? RevisionOrder.firstInversion(history) : Optional.empty();
-    Optional<Conflict> conflict = report.conflict();
-    List<Finding> findings =
-        conflict.isPresent()
-            ? List.of(divergenceFinding(history, event, report, conflict.get(), inversion))
-            : inversion.map(found -> inversionFinding(history, found)).stream().toList();
-    return new CheckOutcome(
-            findings,
-            summary(report) + report.failure().map(reason -> "; " + reason).orElse(""),
-            null)
-        .with("compared", report.largestAgreeingGroup())
-        .toResult(NAME, startNanos);
+    return report
+        .conflict()
+        .map(conflict -> divergenceFinding(history, event, report, conflict, inversion))
+        .or(() -> inversion.map(found -> inversionFinding(history, found)));
   }
 
   private static String summary(ReplicaReport report) {

@@ -106,11 +106,23 @@ public record ReplicaReport(
     return Optional.empty();
   }
 
-  /** Returns the form in which a history stores the report. */
-  public Json json() {
+  /** Returns the role that was passed to {@link #json(String)}. */
+  static String roleOf(Json stored) {
+    return text(stored, "role");
+  }
+
+  /**
+   * Returns the form in which a history stores the report.
+   *
+   * @param role the role of the nodes; empty for those that get the workload's clients
+   */
+  public Json json(String role) {
     Json.Obj stored =
         new Json.Obj(Map.of("hasRevisions", Json.of(hasRevisions)))
             .with("rounds", array(rounds, round -> array(round, ReplicaReport::json)));
+    if (!role.isEmpty()) {
+      stored = stored.with("role", Json.of(role));
+    }
     if (failure.isPresent()) {
       stored = stored.with("failure", Json.of(failure.get()));
     }
@@ -142,7 +154,7 @@ public record ReplicaReport(
     return new Json.Array(values.stream().map(json).toList());
   }
 
-  /** Parses the result of {@link #json()}. */
+  /** Parses the result of {@link #json(String)}. */
   public static ReplicaReport of(Json stored) {
     return new ReplicaReport(
         Json.of(true).equals(member(stored, "hasRevisions")),

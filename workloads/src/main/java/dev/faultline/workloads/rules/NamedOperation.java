@@ -50,8 +50,14 @@ public sealed interface NamedOperation extends Operation.Other {
    * condition}.
    *
    * @param role the role whose nodes answer the query; empty for the client's own node
+   * @param node the node of {@code role} that must answer; empty if its nodes take turns
    */
-  record RuleQuery(String name, String condition, String role) implements NamedOperation {
+  record RuleQuery(String name, String condition, String role, String node)
+      implements NamedOperation {
+    /** Creates a query for any node of {@code role}. */
+    public RuleQuery(String name, String condition, String role) {
+      this(name, condition, role, "");
+    }
 
     /** Creates a query for the client's own node. */
     public RuleQuery(String name, String condition) {

@@ -16,6 +16,7 @@ import dev.faultline.workloads.rules.NamedOperation.RuleQuery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,8 +34,11 @@ import java.util.stream.Stream;
  *
  * @param changes the modifying operations, which are chosen with equal probability
  * @param rules the rules; at least one if there are any changes
+ * @param nodesByRole the nodes of the roles that the rules name; each gets the final queries
  */
-public record RulesWorkload(List<ChangeType> changes, List<Rule> rules) implements Workload {
+public record RulesWorkload(
+    List<ChangeType> changes, List<Rule> rules, Map<String, List<String>> nodesByRole)
+    implements Workload {
 
   /** The workload's name. It is the default workload for a system whose file defines rules. */
   public static final String NAME = RulesChecker.NAME;
@@ -113,6 +117,17 @@ public record RulesWorkload(List<ChangeType> changes, List<Rule> rules) implemen
   public RulesWorkload {
     changes = List.copyOf(changes);
     rules = List.copyOf(rules);
+    nodesByRole = Collections.unmodifiableMap(new LinkedHashMap<>(nodesByRole));
+  }
+
+  /** Creates a workload that does not know the nodes of any role yet. */
+  public RulesWorkload(List<ChangeType> changes, List<Rule> rules) {
+    this(changes, rules, Map.of());
+  }
+
+  /** Returns a copy that sends the final queries of a role's rules to each of the given nodes. */
+  public RulesWorkload withNodesByRole(Map<String, List<String>> nodes) {
+    return new RulesWorkload(changes, rules, nodes);
   }
 
   @Override
@@ -166,7 +181,9 @@ public record RulesWorkload(List<ChangeType> changes, List<Rule> rules) implemen
   public Generator finalPhase(List<String> nodes, Collection<String> keys) {
     SortedMap<Duration, List<RuleQuery>> byDelay = new TreeMap<>();
     for (Rule rule : rules) {
-      byDelay.computeIfAbsent(rule.settleTime(), unused -> new ArrayList<>()).add(rule.query());
+      byDelay
+          .computeIfAbsent(rule.settleTime(), unused -> new ArrayList<>())
+          .addAll(finalQueries(rule));
     }
     List<Generator> parts = new ArrayList<>();
     byDelay.forEach((delay, ruleQueries) -> {
@@ -174,5 +191,14 @@ public record RulesWorkload(List<ChangeType> changes, List<Rule> rules) implemen
       parts.add(delay.isZero() ? queries : Generators.sequence(IDLE.timeLimit(delay), queries));
     });
     return parts.size() == 1 ? parts.getFirst() : Generators.any(parts.toArray(Generator[]::new));
+  }
+
+  private List<RuleQuery> finalQueries(Rule rule) {
+    List<String> nodes = nodesByRole.get(rule.role());
+    return nodes == null
+        ? List.of(rule.query())
+        : nodes.stream()
+            .map(node -> new RuleQuery(rule.name(), rule.condition().text(), rule.role(), node))
+            .toList();
   }
 }

@@ -61,4 +61,13 @@ class RulesWorkloadTest {
   void aQueryToAnotherRoleDoesNotProbeTheClientsNodes() {
     assertThat(workload.probe()).contains(new NamedOperation.RuleQuery("stored", ONCE.text()));
   }
+
+  @Test
+  void theFinalQueriesReachEveryNodeOfARole() {
+    RulesWorkload bound = workload.withNodesByRole(Map.of("db", List.of("db1", "db2", "db3")));
+
+    assertThat(run(bound.finalPhase(List.of("app1"), List.of())))
+        .map(each -> ((NamedOperation.RuleQuery) each.operation()).node())
+        .containsExactly("", "db1", "db2", "db3");
+  }
 }

@@ -77,14 +77,15 @@ final class ServiceRoles {
       placements.add(placement(group, role, group.hasClients() ? clients.faults() : List.of()));
       queries.putAll(queriesOf(group, role, clientKeys));
     }
+    RoleQueries roleQueries = new RoleQueries(queries);
     return new SystemDescription(
         clients.info(),
         new Roles(containers, placements, clientNodes, true),
         roles,
         new Stages(clients.startPlan()),
-        clients.rules(),
+        clients.rules().map(roleQueries::onEveryNode),
         clients.huntVariants(),
-        clients.abilities().without(TlsSupport.class).with(project).with(new RoleQueries(queries)));
+        clients.abilities().without(TlsSupport.class).with(project).with(roleQueries));
   }
 
   private Service firstReplica(ServiceGroup group) {

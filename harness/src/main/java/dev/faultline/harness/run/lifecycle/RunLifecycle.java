@@ -36,6 +36,7 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.nemeses.Role;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.ReadReplica;
@@ -184,7 +185,7 @@ final class RunLifecycle {
             scheduler,
             clients,
             nemesis,
-            cluster.nodes(),
+            cluster.roles().clientNodes(),
             () -> watch.leader().map(NodeStatus::node));
     this.load =
         new ClientLoad(
@@ -563,12 +564,28 @@ final class RunLifecycle {
     Scenario scenario = request.scenario();
     if (stopped
         || !recovered
-        || !longTimeoutClients.supports().contains(ReadReplica.class)
+        || request.workload().needs().isEmpty() // The clients only check health.
         || scenario.cluster().kind() == ClusterKind.EXISTING) {
       return CompletableFuture.completedFuture(null);
     }
+    CompletionStage<?> compared =
+        longTimeoutClients.supports().contains(ReadReplica.class)
+            ? compareReplicas("", cluster.roles().clientNodes())
+            : CompletableFuture.completedFuture(null);
+    for (Role role : request.system().comparedSupportingRoles()) {
+      compared = compared.thenCompose(unused -> compareReplicas(role.name(), role.nodes()));
+    }
+    return compared;
+  }
+
+  /**
+   * Compares the {@code members} of {@code role}, which is empty for the nodes that get clients.
+   */
+  private CompletionStage<Void> compareReplicas(String role, List<String> members) {
+    Scenario scenario = request.scenario();
     List<String> nodes =
-        cluster.roles().clientNodes().stream()
+        members.stream()
+            .filter(cluster.nodes()::contains)
             .filter(node -> !exited.contains(node) && !exitedOnCorruption.contains(node))
             .toList();
     return new ReplicaComparison(
@@ -576,7 +593,8 @@ final class RunLifecycle {
         .compare()
         .thenAccept(report ->
             recorder.record(
-                NemesisEvents.event(scheduler.nowNanos(), ReplicaReport.FUNCTION, report.json())));
+                NemesisEvents.event(
+                    scheduler.nowNanos(), ReplicaReport.FUNCTION, report.json(role))));
   }
 
   private CompletionStage<?> end() {

@@ -6,6 +6,7 @@ import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.replicas.ReplicaChecker;
 import dev.faultline.checkers.replicas.ReplicaReport;
 import dev.faultline.harness.loop.VirtualScheduler;
@@ -16,6 +17,7 @@ import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.ReadReplica;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,10 +37,16 @@ class ReplicaComparisonTest {
       new Outcome.Fail(new OperationError("out-of-range", "", true));
 
   private final VirtualScheduler scheduler = new VirtualScheduler();
+  private final List<Json> reports = new ArrayList<>();
   private int reads;
 
   /** Compares three nodes, which answer as {@code nodes} says; null is no answer at all. */
   private CheckResult check(BiFunction<String, Long, @Nullable Outcome> nodes) {
+    return checkRole("", nodes);
+  }
+
+  /** Adds the comparison of {@code role} to the history, and checks all comparisons so far. */
+  private CheckResult checkRole(String role, BiFunction<String, Long, @Nullable Outcome> nodes) {
     CompletableFuture<ReplicaReport> report =
         new ReplicaComparison(
                 scheduler,
@@ -50,7 +58,8 @@ class ReplicaComparisonTest {
             .toCompletableFuture();
     scheduler.runUntilIdle();
     HistoryBuilder history = new HistoryBuilder();
-    history.append(NemesisEvents.event(0, ReplicaReport.FUNCTION, report.join().json()));
+    reports.add(report.join().json(role));
+    reports.forEach(each -> history.append(NemesisEvents.event(0, ReplicaReport.FUNCTION, each)));
     return new ReplicaChecker().check(history.build(), Budget.standard());
   }
 
@@ -171,5 +180,17 @@ class ReplicaComparisonTest {
     assertThat(check((node, at) -> misspelled).summary())
         .startsWith("not compared")
         .endsWith("; n1 could not be read: no table kvv");
+  }
+
+  @Test
+  void eachRoleIsJudgedSeparately() {
+    check((node, at) -> ReadReplica.atPosition("7", Map.of("a", "app")));
+    assertThat(checkRole("cache", (node, at) -> ReadReplica.atPosition("7", Map.of())).summary())
+        .isEqualTo(
+            "3 nodes have the same 1 key at position 7; cache: 3 nodes have the same 0 keys at position 7");
+
+    checkRole("db", (node, at) -> ReadReplica.atPosition("7", Map.of("a", node)));
+    assertThat(checkRole("queue", (node, at) -> ReadReplica.atPosition("7", Map.of())).summary())
+        .startsWith("Replicas have different contents");
   }
 }

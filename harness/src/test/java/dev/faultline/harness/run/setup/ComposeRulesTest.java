@@ -12,9 +12,12 @@ import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.driver.HttpDriver;
 import dev.faultline.harness.system.model.RoleQueries;
 import dev.faultline.harness.system.model.SystemDescription;
+import dev.faultline.nemeses.Role;
+import dev.faultline.workloads.rules.RulesWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,5 +88,27 @@ class ComposeRulesTest {
               () -> RunSetup.querySimulator(setup.request().scenario(), Simulator::platform))
           .hasMessageContainingAll("campaign", "'roles'");
     }
+  }
+
+  @Test
+  void everyReplicaOfAnotherServiceIsQueriedAndCompared() throws IOException {
+    String replica = "http: {replica: {request: GET /replica, position: /at, data: /hash}}, ";
+    try (RunSetup setup =
+        prepare(
+            FILE.replace("image: db", "image: db, scale: 3")
+                .replace("ports:", replica + "ports:"))) {
+      List<Role> compared = setup.request().system().comparedSupportingRoles();
+
+      assertThat(compared).map(Role::name).containsExactly("db");
+      assertThat(((RulesWorkload) setup.request().workload()).nodesByRole())
+          .containsEntry("db", compared.getFirst().nodes());
+    }
+  }
+
+  @Test
+  void anImpossibleFaultIsNotBlamedOnOneThatNeedsProxies() {
+    assertThatThrownBy(
+            () -> prepare(FILE + "  run: {faults: ['lost-reply:app-db', 'kill:db:leader']}"))
+        .hasMessageContaining("kill:db:leader is not possible for 'db', which has 1 node");
   }
 }

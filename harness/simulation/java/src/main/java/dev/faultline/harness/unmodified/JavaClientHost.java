@@ -246,12 +246,29 @@ final class JavaClientHost extends ClientHost {
   public ClientFactory clients(Duration timeout) {
     Optional<EventLoopDriver> driver = eventLoopDriver(system.clientRole());
     if (driver.isPresent()) {
-      return driver.get().clients(forDriver(driver.get(), sockets()), addresses, timeout);
+      return system.openClients(
+          addresses,
+          (each, nodes) ->
+              each.equals(system.driver())
+                  ? driver.get().clients(forDriver(driver.get(), sockets()), addresses, timeout)
+                  : supportingRoleClients(each, nodes, timeout));
     }
     Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
     addresses.forEach((node, address) -> endpoints.put(node, new ClientEndpoint.Address(address)));
     return new ThreadedClients(
         threadScheduler.callNow(process(), () -> isolatedSystem().clientsOf(endpoints, timeout)));
+  }
+
+  private ClientFactory supportingRoleClients(
+      SystemDriver driver, Map<String, InetSocketAddress> nodes, Duration timeout) {
+    return new ThreadedClients(
+        threadScheduler.callNow(
+            process(),
+            () ->
+                tls()
+                    .<SystemDriver>flatMap(driver::withTls)
+                    .orElse(driver)
+                    .clients(nodes, timeout)));
   }
 
   /** Runs the methods of a client factory, and those of its clients, on simulated threads. */

@@ -94,6 +94,8 @@ public final class EventLoopClientHost extends ClientHost {
             .anyMatch(target -> !supportsDriver(target.driver()));
     return supportsDriver(system.driver())
         && !queriesNeedThreads
+        && system.comparedSupportingRoles().stream()
+            .allMatch(role -> supportsDriver(system.roleOf(role.nodes().getFirst()).driver()))
         && system.roles().values().stream()
             .filter(role -> role.has(StatusReporting.class))
             .allMatch(role -> supportsDriver(role.driver()));

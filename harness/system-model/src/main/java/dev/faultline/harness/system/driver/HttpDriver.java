@@ -278,6 +278,11 @@ public record HttpDriver(
     return new EventLoopHttpClients(this, loop, endpoints, timeout);
   }
 
+  /** Returns whether clients can read a node's own copy of the data. */
+  public boolean readsReplicas() {
+    return replica != null;
+  }
+
   @Override
   public boolean reportsStatus() {
     return leadership != null;

@@ -354,6 +354,11 @@ public record SqlDriver(
         this, new Transactions(endpoints, setup, tableSetup), supported, endpoints, timeout);
   }
 
+  /** Returns whether clients can read a node's own copy of the data. */
+  public boolean readsReplicas() {
+    return replica != null;
+  }
+
   @Override
   public boolean reportsStatus() {
     return isLeader != null;

@@ -6,10 +6,13 @@ import dev.faultline.harness.system.StartStage;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.Variants;
+import dev.faultline.harness.system.driver.HttpDriver;
+import dev.faultline.harness.system.driver.SqlDriver;
 import dev.faultline.harness.system.model.Abilities;
 import dev.faultline.harness.system.model.FaultSource;
 import dev.faultline.harness.system.model.MembershipChanges;
 import dev.faultline.harness.system.model.NodeNetwork;
+import dev.faultline.harness.system.model.ReplicaQuery;
 import dev.faultline.harness.system.model.RoleDescription;
 import dev.faultline.harness.system.model.StatusReporting;
 import dev.faultline.harness.system.model.SystemDescription;
@@ -53,6 +56,7 @@ record ProgramDefinition(
     Abilities abilities =
         Abilities.of(Upgradable.TO_ANY_VERSION)
             .with(StatusReporting.of(driver))
+            .with(replicaQuery())
             .with(members.map(this::membership));
     RoleDescription role =
         new RoleDescription(launcher, network, probes, timekeeping, driver, abilities);
@@ -66,6 +70,13 @@ record ProgramDefinition(
         rules,
         huntVariants,
         Abilities.of(tlsSupport, faults));
+  }
+
+  private Optional<ReplicaQuery> replicaQuery() {
+    boolean isDefined =
+        (driver instanceof HttpDriver http && http.readsReplicas())
+            || (driver instanceof SqlDriver sql && sql.readsReplicas());
+    return isDefined ? Optional.of(new ReplicaQuery()) : Optional.empty();
   }
 
   /** Uses the file's membership commands, or the driver's implementation if the file has none. */

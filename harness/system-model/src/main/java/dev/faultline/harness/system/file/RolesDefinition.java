@@ -69,7 +69,7 @@ record RolesDefinition(
         new Roles(layout.nodes(), placements, layout.clientNodes(), true),
         described,
         unused -> stages,
-        rules,
+        rules.map(queries::onEveryNode),
         topLevel.huntVariants(),
         Abilities.of(tls, faults, queries));
   }

@@ -1,12 +1,15 @@
 package dev.faultline.harness.system.model;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import dev.faultline.harness.system.SystemDriver;
+import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.rules.NamedOperation;
+import dev.faultline.workloads.rules.RulesWorkload;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +35,13 @@ public record RoleQueries(Map<String, Target> targets) implements Ability {
 
   /** Nodes that are asked in turn, and the driver that knows their queries. */
   public record Target(List<String> nodes, SystemDriver driver) {}
+
+  /** Returns {@code workload} with final queries for every node of the roles that it names. */
+  public Workload onEveryNode(Workload workload) {
+    return workload instanceof RulesWorkload rules
+        ? rules.withNodesByRole(Maps.transformValues(targets, Target::nodes))
+        : workload;
+  }
 
   /** Returns a copy whose drivers use TLS; empty if one of them cannot. */
   public Optional<RoleQueries> withTls(SSLContext context) {
@@ -73,7 +83,7 @@ public record RoleQueries(Map<String, Target> targets) implements Ability {
   private record Route(
       List<String> nodes, ClientFactory clients, Map<String, Integer> queryCounts) {
 
-    /** Returns the node for the next query of {@code rule}. Its retries thus reach every node. */
+    /** Returns the node for the next query of {@code rule}. */
     String next(String rule) {
       return nodes.get((queryCounts.merge(rule, 1, Integer::sum) - 1) % nodes.size());
     }
@@ -124,7 +134,7 @@ public record RoleQueries(Map<String, Target> targets) implements Ability {
         return delegate.invoke(operation);
       }
       Route route = Objects.requireNonNull(routes.get(query.role()), query.role());
-      String node = route.next(query.name());
+      String node = query.node().isEmpty() ? route.next(query.name()) : query.node();
       lastQueriedNode = node;
       return roleClients
           .computeIfAbsent(query.role() + " " + node, unused -> route.clients().open(node))

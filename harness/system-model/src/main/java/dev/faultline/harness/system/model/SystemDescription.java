@@ -201,9 +201,28 @@ public record SystemDescription(
   public <E> ClientFactory openClients(
       Map<String, E> endpoints, BiFunction<SystemDriver, Map<String, E>, ClientFactory> open) {
     ClientFactory workload = open.apply(driver(), endpointsOfDriver(endpoints));
-    return ability(RoleQueries.class)
-        .map(queries -> queries.addTo(workload, endpoints, open))
-        .orElse(workload);
+    ClientFactory routed =
+        ability(RoleQueries.class)
+            .map(queries -> queries.addTo(workload, endpoints, open))
+            .orElse(workload);
+    Map<String, ClientFactory> replicas = new LinkedHashMap<>();
+    for (Role role : comparedSupportingRoles()) {
+      Map<String, E> members = new LinkedHashMap<>(endpoints);
+      members.keySet().retainAll(role.nodes());
+      if (!members.isEmpty()) {
+        ClientFactory clients = open.apply(roleOf(role.nodes().getFirst()).driver(), members);
+        members.keySet().forEach(node -> replicas.put(node, clients));
+      }
+    }
+    return replicas.isEmpty() ? routed : new ReplicaClients(routed, replicas);
+  }
+
+  /** Returns the roles without a workload whose replicas are compared at the end of a run. */
+  public List<Role> comparedSupportingRoles() {
+    return layout.supporting().stream()
+        .filter(role -> role.nodes().size() > 1)
+        .filter(role -> roleOf(role.nodes().getFirst()).has(ReplicaQuery.class))
+        .toList();
   }
 
   /** Returns the declared version, or else queries the nodes at {@code endpoints}. May block. */

@@ -118,6 +118,9 @@ class SystemFileRulesTest {
           .isInstanceOfSatisfying(
               Outcome.Ok.class, ok -> assertThat(ok.value()).isEqualTo(Json.array(Json.of(7))));
       assertThat(client.redirectedTo()).contains("db2");
+      assertThat(invoke(client, new RuleQuery("stored", query.condition(), "db", "db2")))
+          .as("a query for db2, although it is the turn of db1")
+          .isInstanceOf(Outcome.Ok.class);
     }
   }
 
